@@ -4,6 +4,7 @@ import io.spirula.host.disk.DiskDirectory;
 import io.spirula.host.disk.Membership;
 import io.spirula.host.plan.ClusterState;
 import io.spirula.host.plan.KnownDisk;
+import io.spirula.host.plan.RetiredDisk;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -65,6 +66,11 @@ final class ClusterLink {
         return present.computeIfAbsent(osd, _ -> disk) == disk;
     }
 
+    /** Returns whether a directory of this machine has an OSD. */
+    boolean has(int osd) {
+        return present.containsKey(osd);
+    }
+
     /** Reserves a port for a disk's new monitor, which may not listen yet. Returns false if another disk has it. */
     synchronized boolean claimMonitorSlot(int slot, DiskDirectory disk) {
         releaseMonitorSlot(disk);
@@ -84,6 +90,7 @@ final class ClusterLink {
     List<KnownDisk> missing(ClusterState state) {
         return state.disks().stream()
                 .filter(disk -> disk.host().equals(membership.host()) && !present.containsKey(disk.osd()))
+                .filter(disk -> !RetiredDisk.isRetired(state, disk))
                 .toList();
     }
 }

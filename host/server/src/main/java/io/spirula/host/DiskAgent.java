@@ -21,6 +21,7 @@ import io.spirula.host.plan.ClusterState;
 import io.spirula.host.plan.KnownDisk;
 import io.spirula.host.plan.MonitorPlan;
 import io.spirula.host.plan.MonitorTurn;
+import io.spirula.host.plan.RetiredDisk;
 import io.spirula.host.setup.NewCluster;
 import io.spirula.host.setup.NewOsd;
 import io.spirula.librados.RadosException;
@@ -67,6 +68,10 @@ final class DiskAgent {
     private volatile @Nullable Supervisor osd;
     private volatile @Nullable Supervisor monitor;
     private volatile String problem = "";
+
+    /** The reason why the directory is left alone although nothing is wrong, or an empty string. */
+    private volatile String unused = "";
+
     private volatile boolean hasLooked;
     private volatile int id = -1;
     private boolean isStopped;
@@ -100,6 +105,9 @@ final class DiskAgent {
     private String attempt() throws InterruptedException {
         try {
             DiskContents contents = disk.examine();
+            if (contents instanceof DiskContents.Foreign || contents instanceof DiskContents.Unusable) {
+                unused = "";
+            }
             if (!(contents instanceof DiskContents.Labeled(DiskLabel same)
                             && (attached == null || same.uuid().equals(attached)))
                     && !detach()) {
@@ -120,16 +128,27 @@ final class DiskAgent {
     }
 
     private boolean detach() throws IOException, InterruptedException {
-        if (!Supervisor.stop(Stream.concat(osd(), monitor()).toList(), STOP_TIMEOUT)) {
+        if (!stopDaemons(true)) {
             return false;
         }
-        osd = null;
-        monitor = null;
         attached = null;
         id = -1;
         monHostOfClients = "";
         link.release(disk);
         disk.unlock();
+        return true;
+    }
+
+    /** Stops the OSD, and perhaps the monitor. Returns false if one hangs. */
+    private boolean stopDaemons(boolean includesMonitor) throws InterruptedException {
+        Stream<Supervisor> daemons = includesMonitor ? Stream.concat(osd(), monitor()) : osd();
+        if (!Supervisor.stop(daemons.toList(), STOP_TIMEOUT)) {
+            return false;
+        }
+        osd = null;
+        if (includesMonitor) {
+            monitor = null;
+        }
         return true;
     }
 
@@ -141,9 +160,12 @@ final class DiskAgent {
         List<KnownDisk> missing = link.missing(cluster.state());
         mayAdd &= missing.isEmpty();
         OptionalInt number = mayAdd ? OptionalInt.of(-1) : ReplacementRequest.accept(disk, link, cluster.admin());
+        unused = number.isEmpty() && missing.isEmpty()
+                ? "is empty: a disk that is mounted there is added at the next start"
+                : "";
         if (number.isEmpty()) {
             return missing.isEmpty()
-                    ? "it is empty, and becomes a further disk at the next start"
+                    ? ""
                     : "it is empty while a disk is missing: mount that disk, or run 'spirula replace-disk " + disk
                             + "' if this is its replacement";
         }
@@ -164,9 +186,16 @@ final class DiskAgent {
         if (cluster != null
                 && wasRemoved(label, cluster.state())
                 && wasRemoved(label, cluster.admin().state())) {
-            detach();
-            return "it was osd." + label.osd() + ", which has been replaced or removed: empty it to use it again";
+            if (detach() && !cluster.state().monitors().containsKey(label.monitor())) {
+                disk.deleteMonitor();
+            }
+            unused = "was osd." + label.osd() + ", which has been replaced or removed: empty it to use it again";
+            return "";
         }
+        if (cluster == null && !unused.isEmpty() && !disk.hasMonitor()) {
+            return "";
+        }
+        unused = "";
         if (label.osd() >= 0 && !link.claim(label.osd(), disk)) {
             return "another directory has osd." + label.osd();
         }
@@ -175,6 +204,14 @@ final class DiskAgent {
             disk.unlock();
         } else {
             disk.lock();
+        }
+        if (cluster != null && cluster.state().isInMaintenance(machine.host())) {
+            // A monitor that starts while no quorum answers stays for as long as the others need it.
+            stopDaemons(cluster.state().hasQuorumBesideMaintenance());
+            if (label.stage() == DiskLabel.Stage.READY) {
+                updateClientFiles(label, cluster);
+            }
+            return "";
         }
         if (monitor == null && disk.hasMonitor()) {
             startMonitor(label);
@@ -185,9 +222,14 @@ final class DiskAgent {
         if (label.stage() != DiskLabel.Stage.READY) {
             label = createOsd(label, cluster.admin());
         }
-        if (osd == null) {
+        if (isRetired(label, cluster.state())) {
+            stopDaemons(false);
+            unused = "is osd." + label.osd() + ", which 'spirula remove-osd' is removing";
+        } else if (osd == null) {
             register(label, cluster);
             startOsd(label);
+        } else {
+            ReplacementRequest.followSize(label.osd(), cluster);
         }
         followMonitorPlan(label, cluster);
         return osd().filter(Supervisor::isWaiting)
@@ -199,6 +241,11 @@ final class DiskAgent {
 
     private static boolean wasRemoved(DiskLabel label, ClusterState state) {
         return label.stage() == DiskLabel.Stage.READY && !state.hasOsd(label.osd(), label.uuid());
+    }
+
+    private static boolean isRetired(DiskLabel label, ClusterState state) {
+        return state.disks().stream()
+                .anyMatch(known -> known.uuid().equals(label.uuid()) && RetiredDisk.isRetired(state, known));
     }
 
     private DiskLabel createOsd(DiskLabel label, ClusterAdmin admin) throws IOException, InterruptedException {
@@ -247,7 +294,13 @@ final class DiskAgent {
             }
         } else if (running == null && turn.hasTurn()) {
             addMonitor(label, cluster);
-        } else if (!monHostOfClients.equals(label.membership().monHost()) || disk.hasLostKeyring()) {
+        } else {
+            updateClientFiles(label, cluster);
+        }
+    }
+
+    private void updateClientFiles(DiskLabel label, ClusterLink.Snapshot cluster) throws IOException {
+        if (!monHostOfClients.equals(label.membership().monHost()) || disk.hasLostKeyring()) {
             disk.write(label);
             WrappingKey wrapping = daemons.secrets().wrapping();
             if (!wrapping.isNone()) {
@@ -325,12 +378,19 @@ final class DiskAgent {
 
     /** Returns whether the disk's OSD is up, or will not be without help. */
     boolean isSettled(ClusterState state) {
-        return !problem.isEmpty() || id >= 0 && state.map().isUp(id) && osd().noneMatch(Supervisor::isStarting);
+        return !problem.isEmpty()
+                || !unused.isEmpty()
+                || id >= 0 && state.map().isUp(id) && osd().noneMatch(Supervisor::isStarting);
     }
 
     /** Returns the ceph.conf on the disk if the disk works. */
     Optional<Path> conf() {
-        return problem.isEmpty() && id >= 0 ? Optional.of(disk.conf()) : Optional.empty();
+        return problem.isEmpty() && unused.isEmpty() && id >= 0 ? Optional.of(disk.conf()) : Optional.empty();
+    }
+
+    /** Returns why the directory is not used, if that is no fault. */
+    Optional<String> unused() {
+        return Optional.of(unused).filter(text -> !text.isEmpty()).map(text -> disk + " " + text);
     }
 
     Optional<String> warning() {

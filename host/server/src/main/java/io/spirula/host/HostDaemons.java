@@ -18,6 +18,7 @@ import io.spirula.host.disk.DiskDirectory;
 import io.spirula.host.disk.DiskLabel;
 import io.spirula.host.disk.DiskSet;
 import io.spirula.host.disk.Membership;
+import io.spirula.host.plan.KnownDisk;
 import io.spirula.host.setup.NewOsd;
 import io.spirula.mds.daemon.MdsMain;
 import io.spirula.mgr.daemon.MgrDaemon;
@@ -148,8 +149,8 @@ record HostDaemons(ServerOptions options, HostMemory memory, Supplier<Membership
     }
 
     Supervisor startMds(ClusterAdmin admin) {
-        EntityName name =
-                new EntityName(EntityType.MDS, "on-" + membership.get().host());
+        EntityName name = new EntityName(
+                EntityType.MDS, KnownDisk.mdsName(membership.get().host()));
         return host().start(
                         name,
                         owner -> MdsMain.host(owner, withoutDisk(name, admin.key(name, EntityAuth.MDS_CAPS)), log));

@@ -3,10 +3,12 @@ package io.spirula.host;
 import io.spirula.common.config.ConfigException;
 import io.spirula.host.disk.DiskContents;
 import io.spirula.host.disk.DiskDirectory;
-import io.spirula.host.disk.DiskLabel;
 import io.spirula.host.plan.ClusterCommand;
 import io.spirula.host.plan.ClusterState;
 import io.spirula.host.plan.KnownDisk;
+import io.spirula.host.setup.ClusterCommandClient;
+import io.spirula.host.setup.DiskWeight;
+import io.spirula.host.setup.NewOsd;
 import io.spirula.librados.CommandResult;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +17,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
@@ -25,26 +28,23 @@ import org.jspecify.annotations.Nullable;
 public final class ReplacementRequest {
     private static final String ANY = "any";
     private static final String REFUSED = "refused: ";
+
+    /** The records of the OSDs whose CRUSH weight is still that of their former disk. */
+    private static final String RESIZE = "resize/";
+
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final Duration POLL = Duration.ofMillis(100);
 
     private ReplacementRequest() {}
 
     /**
-     * Offers an empty directory to the server that has it among its disks, and returns the outcome as a sentence.
+     * Offers an empty directory to the server that has it among its disks. Returns false if no server has taken it yet.
      *
      * @param osd the OSD whose disk it replaces; null for the missing one that was last in this directory, or the first
      * @throws ConfigException if the directory is not empty, or the server refuses
      */
-    public static String submit(Path directory, @Nullable Integer osd) throws IOException, InterruptedException {
-        DiskDirectory disk = new DiskDirectory(directory);
-        DiskContents contents = disk.examine();
-        if (contents instanceof DiskContents.Unusable(String reason)) {
-            throw new ConfigException(disk + " cannot be used: " + reason);
-        }
-        if (!(contents instanceof DiskContents.Empty) || !Files.isDirectory(directory)) {
-            throw new ConfigException(disk + " is not an empty directory: mount the new disk there first");
-        }
+    public static boolean submit(DiskDirectory disk, @Nullable Integer osd) throws IOException, InterruptedException {
+        requireEmpty(disk);
         Path request = disk.replacementRequest();
         DiskDirectory.write(request, osd == null ? ANY : osd.toString());
         Files.setPosixFilePermissions(request, PosixFilePermissions.fromString("rw-r--r--")); // Root may have asked.
@@ -55,15 +55,34 @@ public final class ReplacementRequest {
                 Files.delete(request);
                 throw new ConfigException(answer.substring(REFUSED.length()));
             }
-            if (disk.examine() instanceof DiskContents.Labeled(DiskLabel label) && label.osd() >= 0) {
-                return disk + " is osd." + label.osd() + " now, and is being refilled: 'ceph -s' shows the progress.";
+            if (disk.examine() instanceof DiskContents.Labeled) {
+                return true;
             }
         }
-        return "No server has taken " + disk
-                + " yet. It is refilled when one runs with this directory, and may write to it.";
+        return false;
     }
 
-    /** Answers a request on an empty disk. Returns the number of the OSD whose old disk has been given up for it. */
+    /** Throws a {@link ConfigException} unless a disk is an empty directory. */
+    public static void requireEmpty(DiskDirectory disk) {
+        DiskContents contents = disk.examine();
+        if (contents instanceof DiskContents.Unusable(String reason)) {
+            throw new ConfigException(disk + " cannot be used: " + reason);
+        }
+        if (!(contents instanceof DiskContents.Empty) || !Files.isDirectory(disk.path())) {
+            throw new ConfigException(disk + " is not an empty directory: mount the new disk there first");
+        }
+    }
+
+    /** Returns whether the server has yet to give an OSD the weight of its new disk. */
+    public static boolean awaitsWeight(ClusterCommandClient cluster, int osd) {
+        String key = ClusterState.RECORDS + RESIZE + osd;
+        return cluster.run("config-key dump", Map.of("key", key)).has(key);
+    }
+
+    /**
+     * Answers a request on an empty disk. Returns the number of the OSD whose old disk has been given up for it, or -1
+     * if the old disk is still there. The new disk then becomes a further OSD, and is filled first.
+     */
     static OptionalInt accept(DiskDirectory disk, ClusterLink link, ClusterAdmin admin)
             throws IOException, InterruptedException {
         String request = DiskDirectory.read(disk.replacementRequest()).orElse(REFUSED);
@@ -78,13 +97,35 @@ public final class ReplacementRequest {
                 .toList();
         for (KnownDisk old : candidates) {
             if (link.claim(old.osd(), disk)) {
-                return state.isDestroyed(old.osd()) ? OptionalInt.of(old.osd()) : destroy(disk, old.osd(), admin);
+                if (!state.isDestroyed(old.osd())) {
+                    destroy(disk, old.osd(), admin);
+                }
+                admin.run(ClusterCommand.putRecord(RESIZE + old.osd(), true));
+                return OptionalInt.of(old.osd());
             }
         }
-        throw refusal(disk, "no such disk of this machine is missing: unmount the old disk first");
+        if (request.matches("[0-9]{1,9}") && link.has(Integer.parseInt(request))) {
+            return OptionalInt.of(NewOsd.ANY_ID);
+        }
+        throw refusal(
+                disk,
+                request.equals(ANY)
+                        ? "no disk of this machine is missing: unmount the old disk first, or name a working one with --osd"
+                        : "osd." + request + " is no disk of this machine");
     }
 
-    private static OptionalInt destroy(DiskDirectory disk, int osd, ClusterAdmin admin)
+    /** Gives an OSD that has got a new disk the weight of that disk, as soon as it has reported the size. */
+    static void followSize(int osd, ClusterLink.Snapshot cluster) {
+        if (cluster.state().records().containsKey(RESIZE + osd)) {
+            DiskWeight weight = new DiskWeight(cluster.admin(), osd);
+            weight.size().ifPresent(size -> {
+                weight.follow(size);
+                cluster.admin().run(ClusterCommand.removeRecord(RESIZE + osd));
+            });
+        }
+    }
+
+    private static void destroy(DiskDirectory disk, int osd, ClusterAdmin admin)
             throws IOException, InterruptedException {
         admin.run(ClusterCommand.forOsd("osd down", osd));
         CommandResult answer = admin.rados()
@@ -99,7 +140,6 @@ public final class ReplacementRequest {
             throw refusal(disk, answer.status());
         }
         admin.change(ClusterCommand.of("osd destroy", "id", osd, "yes_i_really_mean_it", true));
-        return OptionalInt.of(osd);
     }
 
     private static IOException refusal(DiskDirectory disk, String reason) throws IOException {

@@ -61,7 +61,7 @@ final class RunningHost {
         daemons = new HostDaemons(
                 options, new HostMemory(process.heapBytes(), disks.all().size()), link::membership, log);
         agents = disks.all().stream()
-                .map(disk -> new DiskAgent(disk, link, daemons, addsDisks && disks.isEmpty(disk)))
+                .map(disk -> new DiskAgent(disk, link, daemons, addsDisks && disks.isNew(disk)))
                 .toList();
         agents.forEach(agent -> agent.start(disks));
     }
@@ -69,6 +69,13 @@ final class RunningHost {
     /** Adds a daemon that has no disk, and stops before all others. */
     void add(Supervisor daemon) {
         withoutDisk.add(daemon);
+    }
+
+    /** Stops the daemons that have no disk. */
+    void stopThoseWithoutDisk() throws InterruptedException {
+        if (Supervisor.stop(withoutDisk, STOP_STEP)) {
+            withoutDisk.clear();
+        }
     }
 
     /** Waits, and returns false if the process is to end. */

@@ -88,9 +88,23 @@ public final class Server {
                         machine.address());
                 return true;
             }
-            host.refresh().ifPresent(this::act);
+            ClusterLink.Snapshot cluster = host.refresh().orElse(null);
+            if (cluster != null && cluster.state().isInMaintenance(machine.host())) {
+                rest(machine);
+            } else if (cluster != null) {
+                act(cluster);
+            }
         } while (host.pause(hasStarted || isLate() ? PERIOD : STARTING_PERIOD));
         return false;
+    }
+
+    /** Keeps the gateway and the metadata server stopped during a maintenance. Each disk stops its own daemons. */
+    private void rest(Membership machine) throws InterruptedException {
+        report.maintenance(machine.host());
+        host.stopThoseWithoutDisk();
+        gateway = null;
+        listening = null;
+        hasMds = false;
     }
 
     private boolean isLate() {

@@ -91,6 +91,15 @@ final class ServerReport {
                         agents.stream().flatMap(agent -> agent.warning().stream()))
                 .flatMap(warnings -> warnings)
                 .forEach(warning -> lines.add("WARNING      " + warning));
+        agents.stream().flatMap(agent -> agent.unused().stream()).forEach(text -> lines.add("not in use   " + text));
+        print(lines);
+    }
+
+    void maintenance(String host) {
+        print(List.of("maintenance  the daemons are stopped until 'spirula maintenance exit " + host + "'"));
+    }
+
+    private void print(List<String> lines) {
         out.print(lines.stream()
                 .filter(line -> !printed.contains(line))
                 .map(line -> line + "\n")

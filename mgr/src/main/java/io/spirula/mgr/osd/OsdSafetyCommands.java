@@ -12,6 +12,7 @@ import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.pg.PgState;
 import io.spirula.common.types.Errno;
 import io.spirula.mgr.cluster.ClusterView;
 import io.spirula.mgr.cluster.LocalMonitorClient;
@@ -136,7 +137,9 @@ public record OsdSafetyCommands(ClusterView cluster, LocalMonitorClient monitor,
         SafeToDestroyReport sorted =
                 new SafeToDestroyReport(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), 0);
         int mappedPgs = 0;
-        boolean allClean = pgMap.states().keySet().stream().allMatch("active+clean"::equals)
+        // A large cluster always scrubs some PGs, or trims their snapshots.
+        long routine = PgState.SCRUBBING | PgState.DEEP_SCRUB | PgState.SNAPTRIM | PgState.SNAPTRIM_WAIT;
+        boolean allClean = pgMap.count(state -> (state & ~routine) != (PgState.ACTIVE | PgState.CLEAN)) == 0
                 && PgsAtRisk.of(unmapped(osds, pgMap), map, pgMap).isEmpty(); // The reports may be outdated.
         for (int osd : osds) {
             if (!map.exists(osd)) {

@@ -42,6 +42,9 @@ final class PlacementForecast {
     /** The PGs that are below their pool's min_size afterwards, at least until their backfill ends. */
     final SortedSet<PgId> inactive = new TreeSet<>();
 
+    /** The PGs for whose copies or shards CRUSH finds too few OSDs afterwards, even among those that are down. */
+    final SortedSet<PgId> unplaced = new TreeSet<>();
+
     /** The PGs whose size no OSD has reported. */
     final SortedSet<PgId> unknown = new TreeSet<>();
 
@@ -138,6 +141,9 @@ final class PlacementForecast {
             now.acting().forEach(osd -> growthBytes.merge(osd, -copyBytes * allocatedPerByte, Double::sum));
             up.forEach(osd -> growthBytes.merge(osd, copyBytes * allocatedPerByte, Double::sum));
 
+            if (count(up) < pool.size() && count(steps.getLast().pgToRawOsds(new PgId(id, seed))) < pool.size()) {
+                unplaced.add(parent);
+            }
             List<Integer> complete = completeCopies(parent, now);
             long surviving = complete.stream().filter(after::isUp).count();
             if (Math.min(surviving, count(up)) < pool.minSize()) {

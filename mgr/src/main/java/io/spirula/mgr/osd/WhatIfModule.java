@@ -105,6 +105,7 @@ public final class WhatIfModule implements ManagerModule {
                                         .put("fill_then", fill.then())))
                 .put("less_redundant_pgs", Json.list(forecast.lessRedundant, PgId::toString))
                 .put("inactive_pgs", Json.list(forecast.inactive, PgId::toString))
+                .put("unplaced_pgs", Json.list(forecast.unplaced, PgId::toString))
                 .put("unknown_pgs", Json.list(forecast.unknown, PgId::toString));
     }
 
@@ -114,6 +115,7 @@ public final class WhatIfModule implements ManagerModule {
                 + "fullest OSD:      " + fullest + "\n"
                 + "less redundancy:  " + text(forecast.lessRedundant) + "\n"
                 + "stop serving:     " + text(forecast.inactive) + "\n"
+                + (forecast.unplaced.isEmpty() ? "" : "too few OSDs:     " + text(forecast.unplaced) + "\n")
                 + (forecast.unknown.isEmpty() ? "" : "size not known:   " + text(forecast.unknown) + "\n");
     }
 

@@ -65,6 +65,15 @@ class OsdSafetyCommandsTest {
         assertThat(verdict(1, 2).areAllSafe()).isFalse();
     }
 
+    @Test
+    void aScrubDoesNotKeepADeadOsdFromBeingSafe() {
+        reportPg(1, PgState.ACTIVE | PgState.CLEAN | PgState.SCRUBBING | PgState.DEEP_SCRUB);
+        assertThat(verdict(3).areAllSafe()).isTrue();
+
+        reportPg(2, PgState.ACTIVE | PgState.CLEAN | PgState.INCONSISTENT);
+        assertThat(verdict(3).areAllSafe()).isFalse();
+    }
+
     /** Reports the only PG, which acts on OSD 0 and is moving to OSD 1. */
     private void reportPg(long sequence, long state) {
         report(0, Map.of(new PgId(1, 0), PgStats.EMPTY.with(b -> {

@@ -66,6 +66,7 @@ import io.spirula.mon.config.ConfigKeyService;
 import io.spirula.mon.config.ConfigService;
 import io.spirula.mon.health.HealthMutes;
 import io.spirula.mon.health.HealthService;
+import io.spirula.mon.health.MaintenanceHealth;
 import io.spirula.mon.health.MonDiskHealth;
 import io.spirula.mon.health.OldVersionHealth;
 import io.spirula.mon.log.LogService;
@@ -382,6 +383,7 @@ public final class MonDaemon {
                 disks.check(QuorumCommands.names(monmap.map(), quorum.get().quorum()), add));
         health.addChecks(versions::check);
         health.addChecks(scrub::check);
+        health.addChecks(new MaintenanceHealth(configKeys)::check);
         monmap.listen(() -> reactor.execute(() -> membership.bootstrap("the monitor map changed")));
     }
 

@@ -14,6 +14,7 @@ import java.util.Set;
  *
  * @param inventory the addresses of the hosts with separate daemons, by name
  * @param servers the names of the hosts that run {@code spirula server}
+ * @param inMaintenance the names of the daemons that are stopped on purpose
  * @param quorum the answer of {@code quorum_status}
  * @param osdMap the answer of {@code osd dump}
  * @param usage the answer of {@code osd df}
@@ -22,6 +23,7 @@ import java.util.Set;
 record ClusterComparison(
         Map<String, String> inventory,
         Set<String> servers,
+        Set<String> inMaintenance,
         JsonNode quorum,
         JsonNode osdMap,
         JsonNode usage,
@@ -58,6 +60,7 @@ record ClusterComparison(
             differences = new ClusterComparison(
                             deployment.inventory(),
                             deployment.servers(),
+                            Maintenance.daemons(deployment),
                             deployment.cluster().run("quorum_status"),
                             deployment.cluster().run("osd dump"),
                             deployment.cluster().run("osd df"),
@@ -89,7 +92,12 @@ record ClusterComparison(
         List<String> monitors = quorum.at("/monmap/mons").findValuesAsText("name");
         List<String> present = Deployment.texts(quorum.path("quorum_names"));
         for (String name : monitors) {
-            if (!present.contains(name)) {
+            if (!present.contains(name) && inMaintenance.contains("mon." + name)) {
+                found.add(new Difference(
+                        false,
+                        "mon." + name + " is stopped for maintenance",
+                        "stop no other host until 'spirula maintenance exit'"));
+            } else if (!present.contains(name)) {
                 found.add(new Difference(
                         true,
                         "mon." + name + " is not in the quorum",

@@ -5,6 +5,7 @@ import io.spirula.host.plan.KnownDisk;
 import io.spirula.host.setup.ClusterCommandClient;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -136,6 +137,17 @@ record Deployment(
         return hosts.apply(address);
     }
 
+    /** Returns a host if it answers under its name. Another machine may have got the address of a lost one. */
+    @Nullable
+    Host reachable(String name) {
+        String address = inventory().get(name);
+        Host host = address == null ? null : hosts.apply(address);
+        return host != null
+                        && host.run(HostScript.PRINT_NAME.with()).out().strip().equals(name)
+                ? host
+                : null;
+    }
+
     /** Prints the progress line of a step that changes something. The title is an imperative, such as "stop osd.3". */
     void step(String name, String title) {
         out.println(name + (isDryRun ? ": would " : ": ") + title);
@@ -208,6 +220,13 @@ record Deployment(
         });
     }
 
+    /** Retries a query as {@link #require} does, and returns its answer. */
+    <T> T fetch(String what, Duration timeout, Supplier<T> query) {
+        List<T> answers = new ArrayList<>();
+        require(what, timeout, () -> answers.add(query.get()));
+        return answers.getFirst();
+    }
+
     private void poll(String what, Duration timeout, Supplier<@Nullable String> problem) {
         String last = "";
         @Nullable String now = "";
@@ -240,6 +259,24 @@ record Deployment(
     /** Returns the entries of all OSDs in the OSD map. */
     Stream<JsonNode> osdEntries() {
         return cluster.run("osd dump").path("osds").valueStream();
+    }
+
+    Optional<JsonNode> osdEntry(String id) {
+        return osdEntries().filter(osd -> osd.path("osd").asText().equals(id)).findFirst();
+    }
+
+    /** Returns the name of an OSD's host in the CRUSH map. */
+    Optional<String> hostOf(String id) {
+        return osds().entrySet().stream()
+                .filter(host -> host.getValue().contains(id))
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
+    /** Returns whether a host in the CRUSH map has a flag such as noout. */
+    boolean hasFlag(String host, String flag) {
+        return texts(cluster.run("osd dump").path("crush_node_flags").path(host))
+                .contains(flag);
     }
 
     /** Returns the elements of a JSON array as strings. */

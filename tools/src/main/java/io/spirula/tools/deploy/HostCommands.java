@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  */
 record HostCommands(Deployment deployment, String wrappingKey) {
     private static final Duration START = Duration.ofMinutes(2);
-    private static final Duration DRAIN = Duration.ofDays(7);
     private static final String KEY_SOURCE = "none|file:/[\\w/.@+:-]+|(credential|vault):[\\w.-]+";
 
     HostCommands {
@@ -210,14 +209,10 @@ record HostCommands(Deployment deployment, String wrappingKey) {
         List<String> osds = deployment.osdsOf(name);
         if (!osds.isEmpty()) {
             deployment.cluster().run("osd out", Map.of("ids", osds));
-            deployment.retry(
-                    "the data of " + name + " is on other hosts",
-                    DRAIN,
-                    // With JSON output, the command succeeds even if the OSDs are not safe.
-                    () -> deployment.cluster().run("osd safe-to-destroy", Map.of("ids", osds, "format", "plain")));
+            new OsdRemoval(deployment).awaitDrained("the data of " + name + " is on other hosts", osds);
         }
         String address = inventory.get(name);
-        Host host = reachable(name, address);
+        Host host = deployment.reachable(name);
         if (host == null) {
             deployment
                     .out()
@@ -238,6 +233,7 @@ record HostCommands(Deployment deployment, String wrappingKey) {
             // Also needed if an interrupted run removed the monitor from the map: its store could never start again.
             deployment.run(host, name, "delete the monitor's store", HostScript.REMOVE_DAEMON.with("mon", name));
         }
+        new Maintenance(deployment, name, Duration.ZERO).end();
         deployment.cluster().run("osd crush rm", Map.of("name", name));
         if (host != null) {
             deployment.run(host, name, "delete the administrator's key", HostScript.REMOVE_ADMIN_KEYRING.with());
@@ -252,14 +248,5 @@ record HostCommands(Deployment deployment, String wrappingKey) {
                         + " it knew all keys: unless you trust its next owner, replace them with"
                         + " 'ceph auth rotate', first those of client.admin and 'mon.'."
                         + " See 'Removing a host' in docs/operate/operations.md.");
-    }
-
-    /** Returns a host if it answers under its name. Another machine may have got the address of a lost one. */
-    private @Nullable Host reachable(String name, @Nullable String address) {
-        Host host = address == null ? null : deployment.hosts().apply(address);
-        return host != null
-                        && host.run(HostScript.PRINT_NAME.with()).out().strip().equals(name)
-                ? host
-                : null;
     }
 }

@@ -2,6 +2,7 @@ package io.spirula.tools.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.types.Uuid;
+import io.spirula.host.setup.DiskWeight;
 import io.spirula.host.setup.NewOsd;
 import java.time.Duration;
 import java.util.List;
@@ -9,14 +10,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands that add and replace OSDs. Each disk is labelled with its OSD's uuid, by which a repeated command
- * recognizes the disk.
+ * The commands that add OSDs, and the steps that their replacement and removal share. Each disk is labelled with its
+ * OSD's uuid, by which a repeated command recognizes the disk.
  */
 record OsdCommands(Deployment deployment) {
     private static final Duration START = Duration.ofMinutes(2);
 
-    /** The time in which PGs peer and report after an OSD has stopped. */
-    private static final Duration REPORTS = Duration.ofSeconds(15);
+    /** The time in which PGs peer and report after an OSD has stopped or started. */
+    static final Duration REPORTS = Duration.ofSeconds(15);
 
     /** Encrypts and unlocks the disks of a layout, and returns the layout within them. */
     OsdLayout encrypt(String name, OsdLayout layout) {
@@ -53,7 +54,7 @@ record OsdCommands(Deployment deployment) {
      *
      * @throws DeployException if it has other data
      */
-    private String prepare(Host host, String name, OsdLayout layout) {
+    String prepare(Host host, String name, OsdLayout layout) {
         String path = layout.data();
         String[] lines = deployment
                 .run(host, name, "prepare " + path, layout.prepareScript())
@@ -65,7 +66,8 @@ record OsdCommands(Deployment deployment) {
         return lines[0];
     }
 
-    private @Nullable JsonNode owner(String uuid) {
+    @Nullable
+    JsonNode owner(String uuid) {
         return deployment
                 .osdEntries()
                 .filter(o -> o.path("uuid").asText().equals(uuid))
@@ -73,30 +75,8 @@ record OsdCommands(Deployment deployment) {
                 .orElse(null);
     }
 
-    /**
-     * Gives an OSD a new disk or directory, on the same host. The OSD keeps its id and its CRUSH location, so only its
-     * own data moves.
-     */
-    void replace(String id, OsdLayout layout) {
-        JsonNode entry = entry(id);
-        String name = hostOf(id);
-        Host host = deployment.host(name);
-        String uuid = prepare(host, name, layout);
-        JsonNode owner = owner(uuid);
-        if (owner != null && !owner.path("osd").asText().equals(id)) {
-            throw new DeployException(layout.data() + " has the data of osd."
-                    + owner.path("osd").asText() + ": give an empty disk or directory");
-        }
-        if (!entry.path("uuid").asText().equals(uuid)) {
-            deployment.retry("osd." + id + " can be replaced", REPORTS, () -> requireUnneeded(id));
-            deployment.cluster().run("osd ok-to-stop", Map.of("ids", List.of(id)));
-            retire(host, name, id, "osd destroy");
-            deployment.run(host, name, "release the old disk", HostScript.CLOSE_VOLUMES.with(id));
-        }
-        start(host, name, layout, uuid, Integer.parseInt(id));
-    }
-
-    private void requireUnneeded(String id) {
+    /** Throws a {@link DeployException} if a PG may need an OSD's disk. */
+    void requireUnneeded(String id) {
         deployment.cluster().run("osd ok-to-replace", Map.of("ids", List.of(id)));
     }
 
@@ -111,6 +91,10 @@ record OsdCommands(Deployment deployment) {
         if (host != null) {
             deployment.run(host, name, "stop osd." + id, HostScript.STOP_OSD.with(id));
         }
+        if (deployment.isDryRun()) {
+            deployment.step(name, "send '" + command + "' once no PG needs the stopped osd." + id);
+            return;
+        }
         deployment.retry("no PG needs the stopped osd." + id, START, () -> {
             deployment.cluster().run("osd down", Map.of("ids", List.of(id)));
             requireUnneeded(id);
@@ -118,27 +102,27 @@ record OsdCommands(Deployment deployment) {
         });
     }
 
-    private void start(Host host, String name, OsdLayout layout, String uuid, int wantedId) {
+    /** Creates and starts an OSD on a prepared disk, and returns its id. */
+    int start(Host host, String name, OsdLayout layout, String uuid, int wantedId) {
         NewOsd osd = NewOsd.register(deployment.cluster(), uuid, wantedId);
         String id = Integer.toString(osd.id());
         deployment.run(host, name, "start osd." + id, layout.startScript(id, uuid, osd.keyring()));
         deployment.await("osd." + id + " is up", START, () -> Deployment.isUp(entry(id)) ? null : "it is down");
+        return osd.id();
     }
 
-    private JsonNode entry(String id) {
+    /** Waits until an OSD has reported the size of its disk, and returns that in TiB. */
+    double awaitSize(int osd) {
+        DiskWeight weight = new DiskWeight(deployment.cluster(), osd);
+        return deployment.fetch(
+                "osd." + osd + " has reported its size",
+                START,
+                () -> weight.size().orElseThrow(() -> new DeployException("it has not")));
+    }
+
+    JsonNode entry(String id) {
         return deployment
-                .osdEntries()
-                .filter(o -> o.path("osd").asText().equals(id))
-                .findFirst()
+                .osdEntry(id)
                 .orElseThrow(() -> new DeployException("the cluster has no osd." + id + ": see 'ceph osd tree'"));
-    }
-
-    String hostOf(String id) {
-        return deployment.osds().entrySet().stream()
-                .filter(host -> host.getValue().contains(id))
-                .map(Map.Entry::getKey)
-                .findFirst()
-                .orElseThrow(() -> new DeployException(
-                        "osd." + id + " is on no host of the CRUSH map: add it with 'spirula add-osd'"));
     }
 }

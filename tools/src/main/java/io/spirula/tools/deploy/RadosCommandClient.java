@@ -31,14 +31,18 @@ final class RadosCommandClient implements ClusterCommandClient, AutoCloseable {
 
     /** The commands that the manager handles, and not the monitors. */
     private static final Set<String> MANAGER = Set.of(
+            "crash archive",
+            "crash ls-new",
             "osd destroy",
             "osd df",
             "osd purge",
             "osd ok-to-stop",
             "osd ok-to-replace",
             "osd safe-to-destroy",
+            "pg dump",
             "service dump",
-            "service status");
+            "service status",
+            "what-if");
 
     private final Path conf;
     private @Nullable Rados rados;

@@ -1,6 +1,5 @@
 package io.spirula.tools.deploy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -139,7 +138,7 @@ record RollingUpgrade(Deployment deployment, Duration timeout, boolean interrupt
      */
     private void change(String name, Runnable work) {
         boolean isOwnFlag = !deployment.osdsOf(name).isEmpty()
-                && (NOOUT.equals(deployment.unfinished().get(name)) || !hasFlag(name));
+                && (NOOUT.equals(deployment.unfinished().get(name)) || !deployment.hasFlag(name, NOOUT));
         Map<String, Object> flag = Map.of("flags", NOOUT, "who", List.of(name));
         deployment.begin(name, isOwnFlag ? NOOUT : "");
         if (isOwnFlag) {
@@ -171,11 +170,6 @@ record RollingUpgrade(Deployment deployment, Duration timeout, boolean interrupt
         } catch (DeployException e) {
             deployment.out().println(name + " keeps the flag noout until the next upgrade: " + e.getMessage());
         }
-    }
-
-    private boolean hasFlag(String name) {
-        JsonNode flags = deployment.cluster().run("osd dump").path("crush_node_flags");
-        return Deployment.texts(flags.path(name)).contains(NOOUT);
     }
 
     private void awaitHealth(String when) {

@@ -28,12 +28,15 @@ import picocli.CommandLine.Parameters;
         subcommands = {
             ServerCommands.Serve.class,
             ServerCommands.Token.class,
-            ServerCommands.ReplaceDisk.class,
+            ServiceSubcommands.ReplaceDisk.class,
             ServerCommands.ChangeLayout.class,
-            ServerCommands.Recover.class
+            ServerCommands.Recover.class,
+            ServiceSubcommands.RemoveOsd.class,
+            ServiceSubcommands.HostMaintenance.class
         },
         description = {
             "server, token, replace-disk, change-layout and recover are for servers: see docs/operate/server.md.",
+            "remove-osd and maintenance are also for servers, with --conf DISK.",
             "The other commands maintain a cluster of separate daemons: see docs/operate/operations.md.",
             "They run as root on a host with a monitor, and reach the other hosts by ssh as root.",
             "Each command can be repeated, and completes the work of an interrupted one."
@@ -74,7 +77,7 @@ public final class Spirula {
     }
 
     /** Runs the steps of a command that changes the cluster, or with {@code --dry-run} prints them. */
-    private void change(ClusterOptions.ForChange options, Consumer<Deployment> steps) {
+    void change(ClusterOptions.ForChange options, Consumer<Deployment> steps) {
         on(options, deployment -> {
             (options.isDryRun ? deployment.dryRun() : deployment).perform(steps);
             return 0;
@@ -158,7 +161,7 @@ public final class Spirula {
 
     @Command(
             name = "replace-osd",
-            description = "Give an OSD a new disk on the same host.",
+            description = "Replace an OSD's disk on the same host. A working one stays until the new one is filled.",
             footer = "spirula replace-osd 3 /dev/sdd")
     void replaceOsd(
             @Parameters(paramLabel = "ID", description = "The OSD's number.") String id,
@@ -166,24 +169,21 @@ public final class Spirula {
             @Option(names = "--no-dmcrypt", description = "Give an encrypted OSD a disk without encryption.")
                     boolean endsEncryption,
             @Mixin LayoutOptions layout,
-            @Mixin ClusterOptions options) {
-        if (!id.matches("(osd\\.)?[0-9]{1,9}")) {
-            throw new DeployException(id + " is not the number of an OSD");
-        }
+            @Mixin ClusterOptions.ForChange options) {
+        String number = ServiceSubcommands.osdNumber(id);
         if (endsEncryption && layout.isEncrypted) {
             throw new DeployException("give either --dmcrypt or --no-dmcrypt");
         }
-        String number = id.replace("osd.", "");
         OsdLayout disks = layout.with(path);
-        on(options, deployment -> {
-            OsdCommands osds = new OsdCommands(deployment);
-            if (!endsEncryption && !layout.isEncrypted) {
-                osds.requireUnencrypted(number);
+        change(options, deployment -> {
+            OsdReplacement replacement = new OsdReplacement(deployment, number, disks);
+            if (!replacement.isComplete()) {
+                if (!endsEncryption && !layout.isEncrypted) {
+                    new OsdCommands(deployment).requireUnencrypted(number);
+                }
+                replacement.run(layout.isEncrypted);
+                remindOfBackup(layout);
             }
-            osds.replace(number, layout.isEncrypted ? osds.encrypt(osds.hostOf(number), disks) : disks);
-            remindOfBackup(layout);
-            ClusterComparison.print(deployment);
-            return 0;
         });
     }
 

@@ -18,7 +18,6 @@ import io.spirula.host.ClusterRecovery;
 import io.spirula.host.HostSecrets;
 import io.spirula.host.JoinToken;
 import io.spirula.host.LayoutChange;
-import io.spirula.host.ReplacementRequest;
 import io.spirula.host.Server;
 import io.spirula.host.ServerOptions;
 import io.spirula.host.daemon.IdleMemoryRelease;
@@ -278,33 +277,6 @@ public final class ServerCommands {
             System.out.println(
                     JoinToken.issue(new DiskDirectory(directory).conf(), ConfigValueParser.span("--valid", validity))
                             .encode());
-        }
-    }
-
-    /** The command {@code spirula replace-disk}. */
-    @Command(
-            name = "replace-disk",
-            description = "Let a server refill an empty disk in place of a missing one.",
-            footer = "spirula replace-disk /mnt/disk2")
-    public static final class ReplaceDisk implements Callable<Integer> {
-        @Parameters(paramLabel = "DIR", description = "The server's directory on which the new disk is mounted.")
-        Path directory = Path.of("");
-
-        @Option(
-                names = "--osd",
-                paramLabel = "ID",
-                description = "The OSD to replace (default: the one that was in this directory).")
-        @Nullable
-        Integer osd;
-
-        @Override
-        public Integer call() throws InterruptedException {
-            try {
-                System.out.println(ReplacementRequest.submit(directory, osd));
-                return 0;
-            } catch (IOException e) {
-                throw new ConfigException(DiskSet.describe(e), e);
-            }
         }
     }
 

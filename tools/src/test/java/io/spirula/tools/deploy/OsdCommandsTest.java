@@ -16,45 +16,39 @@ class OsdCommandsTest {
         return new OsdLayout(path, false, null);
     }
 
+    private void replace(String id, String path) {
+        new OsdReplacement(fake.deployment, id, at(path)).run(false);
+    }
+
     private void osd(String uuid, String state) {
+        int up = state.equals("up") ? 1 : 0;
         fake.answers.put(
                 "osd dump",
-                "{\"osds\": [{\"osd\": 1, \"up\": 1, \"uuid\": \"" + uuid + "\", \"state\": [\"" + state + "\"]}]}");
+                "{\"osds\": [{\"osd\": 1, \"up\": " + up + ", \"uuid\": \"" + uuid + "\", \"state\": [\"" + state
+                        + "\"]}]}");
         fake.answers.put("osd new", "{\"osdid\": 1}");
         fake.answers.put("auth get-or-create-key", "{\"key\": \"AQAAAAAAAAAAABAAAAAAAAAAAAAAAAAAAAAAAA==\"}");
-    }
-
-    @Test
-    void aReplacedOsdIsDestroyedAndCreatedAgain() {
-        osd("old", "up");
-        osds.replace("1", at("/srv/new"));
-        assertThat(fake.changes).containsExactly("osd destroy", "osd new");
-    }
-
-    @Test
-    void anInterruptedReplacementIsCompleted() {
-        osd("old", "destroyed");
-        osds.replace("1", at("/srv/new"));
-        assertThat(fake.changes).containsExactly("osd destroy", "osd new");
     }
 
     @Test
     void anOsdThatIsMarkedAsDestroyedMayStillHaveTheOnlyCopy() {
         osd("old", "destroyed");
         fake.answers.put("osd ok-to-replace", "unsafe: 1.0 is down");
+        fake.answers.put("pg dump", "{\"osd_stats\": [{\"osd\": 1, \"kb\": 1}]}");
         fake.atPause = () -> {
             fake.changes.add("recovery");
             fake.answers.remove("osd ok-to-replace");
+            fake.atPause = () -> osd("", "up");
         };
-        osds.replace("1", at("/srv/new"));
+        replace("1", "/srv/new");
         assertThat(fake.changes).containsExactly("recovery", "osd destroy", "osd new");
     }
 
     @Test
     void anOsdWithTheOnlyCopyIsNotReplaced() {
-        osd("old", "up");
+        osd("old", "exists");
         fake.answers.put("osd ok-to-stop", "unsafe to stop");
-        assertThatThrownBy(() -> osds.replace("1", at("/srv/new"))).hasMessageContaining("unsafe to stop");
+        assertThatThrownBy(() -> replace("1", "/srv/new")).hasMessageContaining("unsafe to stop");
         assertThat(fake.changes).isEmpty();
     }
 
@@ -62,7 +56,7 @@ class OsdCommandsTest {
     void theDiskOfAnotherOsdIsRefusedBeforeAnythingIsDestroyed() {
         // The fake host prints an empty uuid.
         fake.answers.put("osd dump", "{\"osds\": [{\"osd\": 1, \"uuid\": \"old\"}, {\"osd\": 2, \"uuid\": \"\"}]}");
-        assertThatThrownBy(() -> osds.replace("1", at("/dev/sdb"))).hasMessageContaining("has the data of osd.2");
+        assertThatThrownBy(() -> replace("1", "/dev/sdb")).hasMessageContaining("has the data of osd.2");
         assertThat(fake.changes).isEmpty();
     }
 
@@ -70,7 +64,7 @@ class OsdCommandsTest {
     void mistakesAreExplained() {
         osd("old", "up");
         assertThatThrownBy(() -> osds.add("h9", at("/srv/osd"))).hasMessageContaining("it has h1, h2, h3");
-        assertThatThrownBy(() -> osds.replace("7", at("/srv/osd"))).hasMessageContaining("the cluster has no osd.7");
+        assertThatThrownBy(() -> replace("7", "/srv/osd")).hasMessageContaining("the cluster has no osd.7");
     }
 
     @Test
@@ -89,7 +83,7 @@ class OsdCommandsTest {
                 .hasMessageContaining("can't be below /var/lib/ceph/osd");
         fake.output = "foreign\nused";
         assertThatThrownBy(() -> osds.add("h1", at("/dev/sdb"))).hasMessageContaining("of another cluster");
-        assertThatThrownBy(() -> osds.replace("1", at("/dev/sdb"))).hasMessageContaining("of another cluster");
+        assertThatThrownBy(() -> replace("1", "/dev/sdb")).hasMessageContaining("of another cluster");
         assertThat(fake.changes).isEmpty();
     }
 
@@ -97,7 +91,7 @@ class OsdCommandsTest {
     void aStoppedOsdThatAPgMayNeedIsNeitherReplacedNorRemoved() {
         osd("old", "exists");
         fake.answers.put("osd ok-to-replace", "pg 1.0 is down");
-        assertThatThrownBy(() -> osds.replace("1", at("/srv/new"))).hasMessageContaining("1.0 is down");
+        assertThatThrownBy(() -> replace("1", "/srv/new")).hasMessageContaining("1.0 is down");
         assertThat(fake.changes).isEmpty();
         assertThatThrownBy(() -> new HostCommands(fake.deployment).remove("h2")).hasMessageContaining("1.0 is down");
     }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -32,6 +33,7 @@ public final class DiskSet {
 
     private final Map<DiskDirectory, DiskContents> contents = new LinkedHashMap<>();
     private final Map<DiskDirectory, Thread> lastThreads = new ConcurrentHashMap<>();
+    private final Set<DiskDirectory> bareMountPoints = ConcurrentHashMap.newKeySet();
 
     /** Work on one disk. */
     public interface Task<T> {
@@ -61,6 +63,9 @@ public final class DiskSet {
         }));
         set.contents.putAll(set.onEach(real.keySet(), disk -> {
             DiskContents found = disk.examine();
+            if (found instanceof DiskContents.Empty && notes.isUnmounted(disk)) {
+                set.bareMountPoints.add(disk);
+            }
             // Files below the mount point of a dead disk must not keep the other disks from serving.
             return found instanceof DiskContents.Foreign(String file) && notes.isUnmounted(disk)
                     ? new DiskContents.Unusable(
@@ -115,6 +120,11 @@ public final class DiskSet {
 
     public boolean isEmpty(DiskDirectory disk) {
         return contents.get(disk) instanceof DiskContents.Empty;
+    }
+
+    /** Returns whether a directory is empty, and is not the mount point of a disk that was removed and unmounted. */
+    public boolean isNew(DiskDirectory disk) {
+        return isEmpty(disk) && !bareMountPoints.contains(disk);
     }
 
     /** Returns a sentence for each disk that cannot be used. */

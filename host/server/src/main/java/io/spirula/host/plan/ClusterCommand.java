@@ -28,7 +28,7 @@ public record ClusterCommand(String prefix, Map<String, Object> arguments, Bytes
         return of("config-key set", "key", ClusterState.RECORDS + key, "val", value.toString());
     }
 
-    static ClusterCommand removeRecord(String key) {
+    public static ClusterCommand removeRecord(String key) {
         return of("config-key rm", "key", ClusterState.RECORDS + key);
     }
 

@@ -2,6 +2,7 @@ package io.spirula.host.plan;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.config.MonHostParser;
+import io.spirula.common.control.HostMaintenance;
 import io.spirula.common.json.Jackson;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdState;
@@ -40,7 +41,8 @@ public record ClusterState(
         Map<String, String> records,
         Map<Long, Integer> actingSizes,
         long rawBytes) {
-    static final String RECORDS = "server/";
+    /** The start of the keys of the servers' records. */
+    public static final String RECORDS = "server/";
 
     /** Reads the state from a cluster. */
     public static CompletableFuture<ClusterState> read(AsyncRados rados) {
@@ -139,6 +141,24 @@ public record ClusterState(
                 .flatMap(monitor -> diskOf(monitor).stream())
                 .limit(1)
                 .anyMatch(disk -> disk.host().equals(host));
+    }
+
+    /** Returns whether a host's daemons must not run. */
+    public boolean isInMaintenance(String host) {
+        String key = HostMaintenance.KEYS.substring(RECORDS.length()) + host;
+        return HostMaintenance.parse(records.getOrDefault(key, ""))
+                .filter(record -> record.phase() == HostMaintenance.Phase.ENTERED)
+                .isPresent();
+    }
+
+    /** Returns whether the monitors would keep their quorum without those of all servers in maintenance. */
+    public boolean hasQuorumBesideMaintenance() {
+        long others = quorum.stream()
+                .filter(name -> diskOf(name)
+                        .filter(disk -> isInMaintenance(disk.host()))
+                        .isEmpty())
+                .count();
+        return others > monitors.size() / 2;
     }
 
     /** Returns the monitors' addresses as a value of {@code mon_host}. */

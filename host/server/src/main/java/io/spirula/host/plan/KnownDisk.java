@@ -36,6 +36,11 @@ public record KnownDisk(int osd, Uuid uuid, String host, String device, String p
         return MONITOR_PREFIX + uuid.toString().substring(0, 8);
     }
 
+    /** Returns the name of the metadata server of a host that runs a server. */
+    public static String mdsName(String host) {
+        return "on-" + host;
+    }
+
     /** Returns whether a server has created a monitor, and not the operator. */
     static boolean isMonitorName(String name) {
         return name.matches(MONITOR_PREFIX + "[0-9a-f]{8}");

@@ -31,7 +31,7 @@ public record MonitorPlan(ClusterState state, List<KnownDisk> wanted) {
 
     public static MonitorPlan of(ClusterState state) {
         List<KnownDisk> disks = state.disks().stream()
-                .filter(disk -> !state.isDestroyed(disk.osd()))
+                .filter(disk -> !state.isDestroyed(disk.osd()) && !RetiredDisk.isRetired(state, disk))
                 .toList();
         Predicate<KnownDisk> hasMonitor = disk -> state.monitors().containsKey(disk.monitor());
         List<KnownDisk> candidates = disks.stream()

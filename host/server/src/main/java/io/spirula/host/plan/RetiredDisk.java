@@ -1,0 +1,32 @@
+package io.spirula.host.plan;
+
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * The record with which {@code spirula remove-osd} asks a server to give up a drained disk. The disk's monitor leaves
+ * the map first, and its OSD stops. The record has no effect if the OSD gets a CRUSH weight again.
+ */
+public final class RetiredDisk {
+    private static final String RECORDS = "retired/";
+
+    private RetiredDisk() {}
+
+    /** Returns the command that retires a disk. */
+    public static ClusterCommand request(KnownDisk disk) {
+        return ClusterCommand.putRecord(RECORDS + disk.osd(), disk.uuid());
+    }
+
+    /** Returns the commands that delete what servers know of a destroyed OSD. The disk's own record goes last. */
+    public static List<ClusterCommand> forget(int osd) {
+        return List.of(
+                ClusterCommand.removeRecord(PoolPlan.OUT + osd),
+                ClusterCommand.removeRecord(RECORDS + osd),
+                ClusterCommand.removeRecord(KnownDisk.RECORDS + osd));
+    }
+
+    public static boolean isRetired(ClusterState state, KnownDisk disk) {
+        return disk.uuid().toString().equals(state.records().get(RECORDS + disk.osd()))
+                && Objects.requireNonNullElse(state.map().crushMap().itemWeight(disk.osd()), 0) == 0;
+    }
+}

@@ -1,0 +1,276 @@
+package io.spirula.tools.deploy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.spirula.common.control.HostMaintenance;
+import io.spirula.common.control.HostMaintenance.Phase;
+import io.spirula.host.plan.KnownDisk;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The command {@code spirula maintenance}. Its state is the host's {@link HostMaintenance} record, by which a server
+ * stops and starts its daemons itself.
+ *
+ * @param name the name of the host
+ * @param timeout how long to wait for the host's daemons to stop or to return
+ */
+record Maintenance(Deployment deployment, String name, Duration timeout) {
+    private static final String NOOUT = "noout";
+
+    /**
+     * Stops the host's daemons until {@link #exit}, and keeps its OSDs from being marked out.
+     *
+     * @param interruptsClients whether to proceed even if clients have to wait. The quorum is needed in any case.
+     */
+    void enter(boolean interruptsClients) {
+        Host host = deployment.isServer(name) ? null : deployment.host(name);
+        if (host != null && deployment.reachable(name) == null) {
+            throw new DeployException(name + " does not answer ssh, so its daemons cannot be stopped");
+        }
+        HostMaintenance known = records(deployment).get(name);
+        boolean isNew = known == null || known.phase() == Phase.REQUESTED;
+        List<String> running = running();
+        HostMaintenance record = known == null || isNew
+                ? new HostMaintenance(Phase.REQUESTED, !deployment.osdsOf(name).isEmpty() && !hasFlag(), running)
+                : known;
+        if (isNew) {
+            store(record); // Of two commands at the same time, at least one sees the other.
+        }
+        try {
+            requireOkToStop(running, interruptsClients);
+        } catch (DeployException e) {
+            if (isNew) {
+                forget();
+            }
+            throw e;
+        }
+        deployment.step(name, "enter maintenance, and stop " + listed(running));
+        store(record.in(Phase.ENTERED));
+        if (record.ownsFlag()) {
+            deployment.cluster().run("osd set-group", flag());
+        }
+        if (host != null) {
+            deployment.run(host, name, "stop the daemons, also after a reboot", HostScript.ENTER_MAINTENANCE.with());
+        }
+        deployment.await("the daemons of " + name + " have stopped", timeout, () -> {
+            List<String> left = running();
+            return left.isEmpty() ? null : "still up: " + listed(left);
+        });
+        if (!deployment.isDryRun()) {
+            deployment.out().println(name + " may be switched off. 'spirula maintenance exit " + name + "' ends that.");
+        }
+    }
+
+    private void requireOkToStop(List<String> running, boolean interruptsClients) {
+        // The daemons of other hosts in maintenance may not have stopped yet.
+        Map<String, HostMaintenance> others = records(deployment);
+        others.remove(name);
+        others.values().removeIf(other -> other.phase() == Phase.LEAVING);
+        List<String> all = new ArrayList<>(running);
+        others.values().forEach(other -> all.addAll(other.daemons()));
+        String beside = others.isEmpty() ? "" : " beside " + listed(others.keySet());
+        if (!ids("mon", running).isEmpty()) {
+            try {
+                deployment.cluster().run("mon ok-to-stop", Map.of("ids", ids("mon", all)));
+            } catch (DeployException e) {
+                throw new DeployException(name + " cannot enter maintenance" + beside
+                        + ", because the monitors would lose their quorum: " + e.getMessage());
+            }
+        }
+        if (interruptsClients) {
+            return;
+        }
+        try {
+            if (!ids("rgw", running).isEmpty() && ids("rgw", all).containsAll(gateways(null))) {
+                throw new DeployException("no other host runs an S3 gateway");
+            }
+            for (String type : List.of("osd", "mds")) {
+                if (!ids(type, running).isEmpty()) {
+                    deployment.require(
+                            "clients can do without " + name,
+                            OsdCommands.REPORTS,
+                            () -> deployment.cluster().run(type + " ok-to-stop", Map.of("ids", ids(type, all))));
+                }
+            }
+        } catch (DeployException e) {
+            throw new DeployException(
+                    name + " cannot enter maintenance" + beside + ", because clients would be blocked: "
+                            + e.getMessage() + "\nIf they may wait until it returns, add --interrupt-clients.");
+        }
+    }
+
+    /**
+     * Starts the host's daemons, and waits for those that ran before. If only some return, the maintenance ends
+     * nevertheless, so that the cluster can mark the missing OSDs out and recover their data.
+     *
+     * @param isOffline whether to end the maintenance of a host that does not return
+     */
+    void exit(boolean isOffline) {
+        HostMaintenance record = records(deployment).get(name);
+        if (isOffline && record != null) {
+            end();
+            deployment.out().println("If " + name + " returns, run the command again without --offline.");
+            return;
+        }
+        Host host = deployment.isServer(name) ? null : deployment.host(name);
+        if (host != null && !isOffline) {
+            if (deployment.reachable(name) == null) {
+                throw new DeployException(name + " does not answer ssh. Run the command again when it does, or add"
+                        + " --offline to let the cluster recover without it");
+            }
+            deployment.run(host, name, "start the daemons", HostScript.EXIT_MAINTENANCE.with());
+        }
+        if (record == null) {
+            deployment.out().println(name + " is not in maintenance");
+            return;
+        }
+        deployment.step(name, "leave maintenance");
+        if (record.phase() == Phase.REQUESTED) {
+            forget();
+            return;
+        }
+        store(record.in(Phase.LEAVING));
+        try {
+            deployment.await("the daemons of " + name + " are back", timeout, () -> {
+                List<String> missing = missing(record);
+                return missing.isEmpty() ? null : "still down: " + listed(missing);
+            });
+        } catch (DeployException e) {
+            if (running().isEmpty()) {
+                throw new DeployException(e.getMessage() + "\nStart " + name + ", and run the command again, or add"
+                        + " --offline to let the cluster recover without it.");
+            }
+            end();
+            throw new DeployException(e.getMessage() + "\nThe maintenance has ended, so that the cluster can recover"
+                    + " without them: see 'ceph health detail'.");
+        }
+        end();
+    }
+
+    /** Returns the daemons that have not returned, without those that were removed from the cluster meanwhile. */
+    private List<String> missing(HostMaintenance record) {
+        Set<String> existing = new HashSet<>();
+        deployment.osdsOf(name).forEach(id -> existing.add("osd." + id));
+        deployment.monitors().forEach(id -> existing.add("mon." + id));
+        List<String> running = running();
+        return record.daemons().stream()
+                .filter(daemon -> !running.contains(daemon))
+                .filter(daemon -> !daemon.matches("(osd|mon)\\..*") || existing.contains(daemon))
+                .toList();
+    }
+
+    /** Deletes the host's record, and the flag that came with it. */
+    void end() {
+        HostMaintenance record = records(deployment).get(name);
+        if (record != null) {
+            if (record.ownsFlag() && hasFlag()) {
+                deployment.cluster().run("osd unset-group", flag());
+            }
+            forget();
+        }
+    }
+
+    /** Returns the names of the daemons of all hosts in maintenance, such as {@code mon.a}. */
+    static Set<String> daemons(Deployment deployment) {
+        return records(deployment).values().stream()
+                .filter(record -> record.phase() == Phase.ENTERED)
+                .flatMap(record -> record.daemons().stream())
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the names of the host's daemons that the cluster sees running. */
+    private List<String> running() {
+        List<String> osds = deployment.osdsOf(name);
+        List<String> monitors = Stream.concat(
+                        Stream.of(name),
+                        deployment.serverDisks().stream()
+                                .filter(disk -> disk.host().equals(name))
+                                .map(KnownDisk::monitor))
+                .toList();
+        List<String> metadataServers = List.of(Deployment.mdsName(name), KnownDisk.mdsName(name));
+        return Stream.of(
+                        deployment.quorum().stream().filter(monitors::contains).map(id -> "mon." + id),
+                        deployment
+                                .osdEntries()
+                                .filter(Deployment::isUp)
+                                .map(osd -> osd.path("osd").asText())
+                                .filter(osds::contains)
+                                .map(id -> "osd." + id),
+                        deployment.cluster().run("fs dump").findParents("gid").stream()
+                                .filter(mds -> !mds.has("laggy_since"))
+                                .map(mds -> mds.path("name").asText())
+                                .filter(metadataServers::contains)
+                                .map(id -> "mds." + id),
+                        gateways(name).stream().map(id -> "rgw." + id))
+                .flatMap(daemons -> daemons)
+                .toList();
+    }
+
+    /** Returns the names of the running S3 gateways of one host, or with null of all. */
+    private List<String> gateways(@Nullable String host) {
+        JsonNode all;
+        try {
+            all = deployment.cluster().run("rgw gateway ls");
+        } catch (DeployException e) {
+            if (String.valueOf(e.getMessage()).endsWith("command not known")) {
+                return List.of(); // The manager of release 0.1 does not know the gateways.
+            }
+            throw e;
+        }
+        return all.valueStream()
+                .filter(gateway -> gateway.path("up").asBoolean()
+                        && (host == null || gateway.path("host").asText().equals(host)))
+                .map(gateway -> gateway.path("name").asText().replace(' ', '_'))
+                .toList();
+    }
+
+    private static List<String> ids(String type, List<String> daemons) {
+        return daemons.stream()
+                .filter(daemon -> daemon.startsWith(type + "."))
+                .map(daemon -> daemon.substring(type.length() + 1))
+                .toList();
+    }
+
+    private static String listed(Collection<String> names) {
+        return names.isEmpty() ? "nothing" : String.join(", ", names);
+    }
+
+    private static Map<String, HostMaintenance> records(Deployment deployment) {
+        Map<String, HostMaintenance> records = new TreeMap<>();
+        deployment
+                .values(HostMaintenance.KEYS)
+                .forEach((host, text) -> HostMaintenance.parse(text).ifPresent(one -> records.put(host, one)));
+        return records;
+    }
+
+    private void store(HostMaintenance record) {
+        if (!deployment.isDryRun()) {
+            deployment
+                    .cluster()
+                    .run("config-key set", Map.of("key", HostMaintenance.KEYS + name, "val", record.encode()));
+        }
+    }
+
+    private void forget() {
+        if (!deployment.isDryRun()) {
+            deployment.cluster().run("config-key rm", Map.of("key", HostMaintenance.KEYS + name));
+        }
+    }
+
+    private Map<String, Object> flag() {
+        return Map.of("flags", NOOUT, "who", List.of(name));
+    }
+
+    private boolean hasFlag() {
+        return deployment.hasFlag(name, NOOUT);
+    }
+}

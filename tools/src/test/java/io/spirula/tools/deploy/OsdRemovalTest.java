@@ -1,0 +1,124 @@
+package io.spirula.tools.deploy;
+
+import static io.spirula.tools.deploy.ModelCluster.completedAfterAnyInterruption;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.spirula.it.support.Tier;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests {@code remove-osd}, and {@code replace-osd}, which ends with it if the disk works. */
+@Tag(Tier.CI)
+class OsdRemovalTest {
+    private final ModelCluster cluster = new ModelCluster(false);
+
+    private static void remove(Deployment deployment) {
+        new OsdRemoval(deployment).remove("2");
+    }
+
+    private static void replace(Deployment deployment) {
+        OsdReplacement replacement = new OsdReplacement(deployment, "2", new OsdLayout("/dev/sdx", false, null));
+        if (!replacement.isComplete()) {
+            replacement.run(false);
+        }
+    }
+
+    private void assertRefused(String reason) {
+        String before = cluster.state();
+        assertThatThrownBy(() -> remove(cluster.deployment)).hasMessageContaining(reason);
+        assertThatThrownBy(() -> remove(cluster.deployment.dryRun())).hasMessageContaining(reason);
+        assertThat(cluster.state()).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void aRemovalLeavesNoTrace(boolean hasServers, boolean isDead) {
+        ModelCluster end = completedAfterAnyInterruption(
+                () -> isDead ? new ModelCluster(hasServers).withDead(2) : new ModelCluster(hasServers),
+                OsdRemovalTest::remove);
+
+        assertThat(end.osds).containsOnlyKeys(0, 1, 3, 4, 5);
+        assertThat(end.keys.keySet()).noneMatch(key -> key.endsWith("/2"));
+        assertThat(end.crashes).isEmpty();
+        assertThat(end.printed()).contains("currently mapped", hasServers ? "/mnt/disk2" : "release the disk");
+    }
+
+    @Test
+    void aWorkingDiskStaysUntilItsSuccessorHasTheData() {
+        ModelCluster end = completedAfterAnyInterruption(() -> new ModelCluster(false), OsdRemovalTest::replace);
+
+        assertThat(end.osds).containsOnlyKeys(0, 1, 3, 4, 5, 6);
+        assertThat(end.osd(6).host).isEqualTo("h2");
+        assertThat(end.printed()).containsSubsequence("start osd.6", "drain", "stop osd.2");
+    }
+
+    @Test
+    void aDeadOsdKeepsItsIdAndGetsTheWeightOfTheNewDisk() {
+        ModelCluster end =
+                completedAfterAnyInterruption(() -> new ModelCluster(false).withDead(2), OsdRemovalTest::replace);
+
+        assertThat(end.osd(2).uuid).isEqualTo(ModelCluster.NEW_DISK);
+        assertThat(end.osd(2).weight).isEqualTo(2);
+    }
+
+    @Test
+    void aRepeatedReplacementSparesALaterOsdWithTheSameId() {
+        replace(cluster.deployment);
+        cluster.osds.put(2, new ModelCluster(false).osd(3));
+        cluster.osd(2).uuid = ModelCluster.uuid(50);
+
+        assertThatThrownBy(() -> replace(cluster.deployment)).hasMessageContaining("has the data of osd.6");
+        assertThat(cluster.osd(2).weight).isEqualTo(1);
+    }
+
+    @Test
+    void tooFewFailureDomainsAreRefused() {
+        cluster.forecast.put("unplaced_pgs", List.of("1.0", "1.1"));
+        assertRefused("all copies or shards of the pool data (size 3)");
+    }
+
+    @Test
+    void dataThatWouldNotFitIsRefused() {
+        cluster.forecast.put("osds", List.of(Map.of("osd", 3, "fill_now", 0.6, "fill_then", 1.2)));
+        assertRefused("would fill osd.3 to 120 %, and backfill stops at 90 %");
+    }
+
+    @Test
+    void pgsThatCouldNotServeAreRefused() {
+        cluster.forecast.put("inactive_pgs", List.of("1.0"));
+        assertRefused("too few running OSDs");
+    }
+
+    @Test
+    void aDeadOsdWithTheLastCopyIsRefused() {
+        cluster.withDead(2).refusals.put("osd ok-to-replace", "1.0 is down");
+        assertRefused("1.0 is down");
+    }
+
+    @Test
+    void onlyADeadOsdIsRemovedFromAHostThatDoesNotAnswer() {
+        cluster.lost.add("h2");
+        assertRefused("could not be stopped");
+
+        remove(cluster.withDead(2).deployment);
+        assertThat(cluster.osds).doesNotContainKey(2);
+    }
+
+    @Test
+    void dryRunsChangeNothing() {
+        ModelCluster servers = new ModelCluster(true);
+        String before = cluster.state() + servers.state();
+
+        remove(cluster.deployment.dryRun());
+        replace(cluster.deployment.dryRun());
+        remove(servers.deployment.dryRun());
+
+        assertThat(cluster.state() + servers.state()).isEqualTo(before);
+        assertThat(cluster.printed()).contains("would release the disk", "would start a new OSD on /dev/sdx");
+    }
+}
