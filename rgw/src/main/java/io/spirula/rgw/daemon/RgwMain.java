@@ -2,6 +2,7 @@ package io.spirula.rgw.daemon;
 
 import static io.spirula.common.config.ClientConf.MON_HOST;
 import static io.spirula.common.config.GlobalConf.ADMIN_SOCKET;
+import static io.spirula.common.config.RgwConf.RGW_BACKUP_DIR;
 import static io.spirula.common.config.RgwConf.RGW_CONSOLE_PORT;
 import static io.spirula.common.config.RgwConf.RGW_CONSOLE_S3_URL;
 import static io.spirula.common.config.RgwConf.RGW_ENABLE_OPS_LOG;
@@ -272,6 +273,9 @@ public final class RgwMain {
     /** Serves with one client of the cluster for each reactor. */
     private void serveCluster(List<FrontendEndpoint> local, User.@Nullable AccessKey given)
             throws InterruptedException {
+        if (!config.get(RGW_BACKUP_DIR).isEmpty()) {
+            throw new ConfigException("rgw_backup_dir needs --standalone: a cluster's data are on its OSDs");
+        }
         program.recordCrashes(config, null).startPosting(this::monitorAccess);
         DataBufferPool buffers = DataBufferPool.SHARED;
         List<Rados> clients = new ArrayList<>();
@@ -403,13 +407,20 @@ public final class RgwMain {
         try (OpsLogWriter opsLog = openOpsLog();
                 GatewayServer gateway = await(GatewayServer.open(
                         all, GatewaySettings.of(effective, standalone, opsLog), reactor.clock(), program.heapBytes()));
+                BackupSchedule backups = store instanceof FileStore files
+                                && !config.get(RGW_BACKUP_DIR).isEmpty()
+                        ? new BackupSchedule(files.backups(), config, reactor.clock())
+                        : null;
                 MetricsEndpoint metrics = new MetricsEndpoint(config.withDefaults(NO_METRICS), "0.0.0.0");
                 AdminSocketService unusedSocket = administer(reactor, gateway, standalone)) {
             requireZone(gateway.site().membership());
             DaemonOwner.on(reactor, () -> gateway.objects().tenants().follow(config));
             PrometheusScrapeHandler.MetricsCollector own = metrics(
                     MetricsEndpoint.counters(reactor, gateway.counters(), Labels.of("instance_id", instance())));
-            metrics.setSource(() -> SyncMetrics.add(own.read(), gateway.site(), instance()));
+            metrics.setSource(() -> SyncMetrics.add(
+                    backups == null ? own.read() : backups.addMetrics(own.read(), Labels.of("instance_id", instance())),
+                    gateway.site(),
+                    instance()));
             if (store instanceof FileStore files) { // A cluster's OSDs scrub by themselves.
                 gateway.scrubObjects(files::reportDamage);
                 new WrappingKeyLabel(files.directory())
@@ -447,6 +458,9 @@ public final class RgwMain {
                 LOG.warn("no log gets the root's new secret key: 'radosgw-admin user info --uid admin' shows it");
             }
             started.accept(new Started(urls, console, key, generates && !hidesKey));
+            if (backups != null) {
+                backups.start();
+            }
             program.awaitStop(config, reactors.toArray(NettyReactor[]::new));
             program.rethrow();
             await(CompletableFuture.allOf().thenComposeAsync(unused -> gateway.flushUsage(), reactor), STOP_TIMEOUT);

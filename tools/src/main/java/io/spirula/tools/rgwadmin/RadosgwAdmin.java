@@ -73,6 +73,7 @@ public final class RadosgwAdmin {
         ZoneGroupCommands.addTo(COMMANDS);
         ZoneCommands.addTo(COMMANDS);
         BackupCommands.addTo(COMMANDS);
+        StandaloneBackupCommands.addTo(COMMANDS);
         KeyRingCommands.addTo(COMMANDS);
         ClusterStoreCommands.addTo(COMMANDS);
         SyncStatusCommands.addTo(COMMANDS);
@@ -154,6 +155,11 @@ public final class RadosgwAdmin {
                     && !String.join(" ", arguments.words()).equals("zone placement migrate")) {
                 throw AdminCommandFailed.invalid("ERROR: invalid flag --dry-run"); // The command would ignore it.
             }
+            var onBackup = StandaloneBackupCommands.WITHOUT_STORE.get(String.join(" ", arguments.words()));
+            if (onBackup != null) {
+                onBackup.accept(new StandaloneBackupCommands(arguments.parameters(), out, err));
+                return 0;
+            }
             Consumer<ClusterStoreCommands> onStore = ClusterStoreCommands.ALL.get(String.join(" ", arguments.words()));
             if (onStore != null && !arguments.parameters().has("standalone")) {
                 openCluster(
@@ -204,8 +210,10 @@ public final class RadosgwAdmin {
         List<String> words = withZoneOptions(args, common);
         AdminArguments arguments = AdminArguments.parse(words);
         AdminParameters given = arguments.parameters();
-        if (given.has("infile")) {
-            words.add("--infile=" + Path.of(given.text("infile")).toAbsolutePath());
+        for (String option : List.of("infile", "backup-dir")) {
+            if (!given.text(option).isEmpty()) {
+                words.add("--" + option + "=" + Path.of(given.text(option)).toAbsolutePath());
+            }
         }
         for (Setting<?> option : OPTIONS_OF_COMMANDS) {
             words.add("--" + option.name() + "=" + common.config().value(option.option()));

@@ -1,6 +1,7 @@
 package io.spirula.common.config;
 
 import static io.spirula.common.config.Option.SupportLevel.AT_START;
+import static io.spirula.common.config.Option.SupportLevel.LOCAL;
 import static io.spirula.common.config.OptionType.INT;
 import static io.spirula.common.config.OptionType.SIZE;
 import static io.spirula.common.config.OptionType.UINT;
@@ -13,6 +14,17 @@ public final class RgwConf {
 
     public static final Setting<String> RGW_ADMIN_ENTRY =
             ALL.text("rgw_admin_entry", "admin").services("rgw").about("first part of the path of the admin API");
+    public static final Setting<String> RGW_BACKUP_DIR = ALL.text("rgw_backup_dir", "")
+            .services("rgw")
+            .effect(LOCAL)
+            .about("directory in which a standalone gateway keeps a backup of itself; empty for none");
+    public static final Setting<Duration> RGW_BACKUP_INTERVAL = ALL.seconds(
+                    "rgw_backup_interval", OptionType.SECS, 86400)
+            .min("1")
+            .max("31536000")
+            .services("rgw")
+            .effect(LOCAL)
+            .about("time between two backups to rgw_backup_dir");
     public static final Setting<Long> RGW_BUCKET_DEFAULT_QUOTA_MAX_OBJECTS = ALL.integer(
                     "rgw_bucket_default_quota_max_objects", INT, -1)
             .level("basic")

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
@@ -40,6 +41,25 @@ final class BlobPieceFile {
             if (sync) {
                 out.force(false);
             }
+        }
+    }
+
+    /** Returns the size of the file for data of a length. */
+    static long fileBytes(int dataBytes) {
+        return dataBytes + (long) Math.ceilDiv(dataBytes, Bytes.CRC_BLOCK_BYTES) * SUM_BYTES;
+    }
+
+    /**
+     * Reads a whole file with little memory.
+     *
+     * @throws StoreException if it is damaged, or has data of another length
+     */
+    static void verify(Path file, int dataBytes) throws IOException {
+        if (Files.size(file) != fileBytes(dataBytes)) {
+            throw new StoreException("the file '" + file + "' is damaged: its size is wrong");
+        }
+        for (int from = 0; from < dataBytes; from += STEP) {
+            read(file, from, STEP, DataBufferPool.NONE);
         }
     }
 

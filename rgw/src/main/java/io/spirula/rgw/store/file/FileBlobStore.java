@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
  */
 record FileBlobStore(FileStore store, BlobDirectory directory) implements BlobStore {
     private static Path file(DirectorySync directory, String id, long index) {
-        return directory.path().resolve(id + "." + index);
+        return BlobDirectory.pieceFile(directory.path(), id, index);
     }
 
     @Override
@@ -38,6 +38,7 @@ record FileBlobStore(FileStore store, BlobDirectory directory) implements BlobSt
     }
 
     private void write(DirectorySync home, Path file, Bytes data) throws IOException {
+        store.backups().yieldSpace();
         store.space.require(data.size());
         Path fresh = store.newFiles().resolve(directory.temporaryName());
         try {
@@ -82,7 +83,7 @@ record FileBlobStore(FileStore store, BlobDirectory directory) implements BlobSt
             try {
                 boolean removed = false;
                 for (long index = 0; index < pieces; index++) {
-                    removed |= Files.deleteIfExists(file(home, id, index));
+                    removed |= store.backups().remove(file(home, id, index));
                 }
                 if (removed && store.durable) {
                     home.sync();

@@ -40,11 +40,11 @@ public final class FileStore implements GatewayStore {
     private static final int WRITERS = 8;
 
     static final String BLOBS = "blobs";
-    private static final String NEW_FILES = "new";
-    private static final String LOCK = "lock";
+    static final String NEW_FILES = "new";
+    static final String LOCK = "lock";
 
     /** The empty file that marks a store which release 0.2 or a later one has created. */
-    private static final String SAFER_DEFAULTS = "safer-defaults";
+    static final String SAFER_DEFAULTS = "safer-defaults";
 
     /** The names that a new file system, or an interrupted creation of the store, leaves in the directory. */
     private static final Set<String> BEFORE_CREATION = Set.of("lost+found", "db", "synced", LOCK);
@@ -89,6 +89,7 @@ public final class FileStore implements GatewayStore {
     private final FileChannel lock;
     private final DamageLog damageLog;
     private final DatabaseScrubber scrubber;
+    private final StoreBackups backups;
     private @Nullable CompletableFuture<Void> probe;
     private long probeNanos;
 
@@ -107,6 +108,7 @@ public final class FileStore implements GatewayStore {
         db = MetadataDatabase.open(directory, durable, damageLog);
         scrubber = new DatabaseScrubber(directory, db, damageLog, reactor.clock());
         try {
+            backups = new StoreBackups(directory, db, reactor.clock());
             if (!db.canReadRoot()) { // The format mark may be among the damaged entries.
                 scrubber.scrubAtOpen();
                 checkFormat(directory, db);
@@ -144,6 +146,7 @@ public final class FileStore implements GatewayStore {
         damageLog = owner.damageLog;
         db = owner.db;
         scrubber = owner.scrubber;
+        backups = owner.backups;
         committer = owner.committer;
     }
 
@@ -173,6 +176,7 @@ public final class FileStore implements GatewayStore {
     public static FileStore open(Path directory, Reactor reactor, boolean durable) {
         try {
             Files.createDirectories(directory);
+            StoreBackups.requireNoBackup(directory);
             if (!MetadataDatabase.exists(directory) && Files.exists(directory.resolve(BLOBS))) {
                 throw MetadataDatabase.damaged(directory, "it has blobs and no database", null);
             }
@@ -358,6 +362,10 @@ public final class FileStore implements GatewayStore {
             damageLog.warn(line);
             return true;
         });
+    }
+
+    public StoreBackups backups() {
+        return backups;
     }
 
     public Path directory() {

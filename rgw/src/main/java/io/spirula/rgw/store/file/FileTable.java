@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One table of a {@link FileStore}. */
 record FileTable(String name, TableKeys keys, FileStore store) implements Table {
-    private static final Bytes SEALED = Bytes.of("sealed");
+    static final Bytes SEALED = Bytes.of("sealed");
 
     FileTable(String name, FileStore store) {
         this(StoreNameValidator.check(name), new TableKeys(name), store);

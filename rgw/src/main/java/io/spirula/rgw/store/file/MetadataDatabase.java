@@ -30,6 +30,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.Cache;
+import org.rocksdb.Checkpoint;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.LRUCache;
 import org.rocksdb.LiveFileMetaData;
@@ -49,11 +50,14 @@ import org.rocksdb.WriteOptions;
 final class MetadataDatabase implements AutoCloseable {
     private static final int CLOSE_TIMEOUT_S = 30;
     private static final long CACHE_BYTES = 64 << 20;
+    private static final int COPY_OPEN_FILES = 64;
     private static final Pattern SST_NAME = Pattern.compile("\\d+\\.sst");
 
     private final Path directory;
     private final Path path;
-    private final DamageLog log;
+    /** Null for a copy that is open only for reading. */
+    private final @Nullable DamageLog log;
+
     private final Cache cache = new LRUCache(CACHE_BYTES);
     private final NewFileListener listener;
     private final Options strict;
@@ -89,7 +93,8 @@ final class MetadataDatabase implements AutoCloseable {
         T run(RocksDB db) throws RocksDBException, IOException;
     }
 
-    private MetadataDatabase(Path directory, Path path, @Nullable WalSyncMarker mark, boolean durable, DamageLog log) {
+    private MetadataDatabase(
+            Path directory, Path path, @Nullable WalSyncMarker mark, boolean durable, @Nullable DamageLog log) {
         this.log = log;
         this.directory = directory;
         this.path = path;
@@ -125,6 +130,22 @@ final class MetadataDatabase implements AutoCloseable {
     /** Creates the database that a rebuild fills. Its contents are durable only after a {@link #flush}. */
     static MetadataDatabase create(Path directory, Path path, DamageLog log) {
         return new MetadataDatabase(directory, path, null, false, log).opened();
+    }
+
+    /** Opens a checkpoint or the database of a backup for reading. Changes no file, and corrects nothing. */
+    static MetadataDatabase openCopy(Path directory, Path path) {
+        RocksDB.loadLibrary();
+        MetadataDatabase copy = new MetadataDatabase(directory, path, null, false, null);
+        try {
+            copy.current = RocksDB.openReadOnly(copy.strict.setMaxOpenFiles(COPY_OPEN_FILES), path.toString());
+            return copy;
+        } catch (RocksDBException e) {
+            copy.close();
+            throw new StoreException(
+                    "cannot read the database in '" + path + "': "
+                            + String.valueOf(e.getMessage()).replace('\n', ' '),
+                    e);
+        }
     }
 
     private MetadataDatabase opened() {
@@ -187,7 +208,7 @@ final class MetadataDatabase implements AutoCloseable {
         tolerant.setAllowFAllocate(hasSpace);
         try {
             DatabaseRecovery.Opened opened;
-            if (mark != null && exists(directory)) {
+            if (mark != null && log != null && exists(directory)) {
                 DatabaseRecovery recovery = new DatabaseRecovery(directory, mark, log, strict, tolerant);
                 opened = isReadOnly ? recovery.openReadOnly(isDamaged) : recovery.open(isDamaged);
             } else if (isReadOnly) {
@@ -312,6 +333,38 @@ final class MetadataDatabase implements AutoCloseable {
         } catch (StoreException e) {
             return false;
         }
+    }
+
+    /**
+     * Creates a directory with a database that has the present state, mostly as hard links. Writes go on meanwhile.
+     *
+     * @return the number of a change that the checkpoint has. All changes that were acknowledged before are not later.
+     */
+    long checkpoint(Path to) {
+        return access(db -> {
+            long sequence = db.getLatestSequenceNumber();
+            try (Checkpoint checkpoint = Checkpoint.create(db)) {
+                checkpoint.createCheckpoint(to.toAbsolutePath().toString());
+            }
+            return sequence;
+        });
+    }
+
+    /**
+     * Reads all entries, and so their checksums.
+     *
+     * @param sequence the number of a change that the database must have
+     * @param checkCancelled runs for each entry, and throws to end the work
+     */
+    void verify(long sequence, Runnable checkCancelled) {
+        long last = access(RocksDB::getLatestSequenceNumber);
+        if (last < sequence) {
+            throw new StoreException("the database in '" + path + "' ends at change " + last + ", not " + sequence);
+        }
+        scan(Bytes.EMPTY, Bytes.wrap(new byte[] {-1}), (key, value) -> {
+            checkCancelled.run();
+            return true;
+        });
     }
 
     /** Writes the memtables to SST files. */

@@ -4,6 +4,7 @@ import io.spirula.common.store.repair.LogFileCorrection;
 import io.spirula.common.store.repair.SecondChecksums;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.AbstractEventListener;
 import org.rocksdb.CompactionJobInfo;
 import org.rocksdb.FlushJobInfo;
@@ -21,9 +22,10 @@ final class NewFileListener extends AbstractEventListener {
     private static final Logger LOG = LoggerFactory.getLogger(NewFileListener.class);
 
     private final Path database;
-    private final DamageLog log;
+    private final @Nullable DamageLog log;
 
-    NewFileListener(Path database, DamageLog log) {
+    /** @param log null if the database is open only for reading; the listener then does nothing */
+    NewFileListener(Path database, @Nullable DamageLog log) {
         super(
                 EnabledEventCallback.ON_TABLE_FILE_CREATED,
                 EnabledEventCallback.ON_FLUSH_COMPLETED,
@@ -34,7 +36,7 @@ final class NewFileListener extends AbstractEventListener {
 
     @Override
     public void onTableFileCreated(TableFileCreationInfo file) {
-        if (file.getStatus().getCode() == Status.Code.Ok) {
+        if (log != null && file.getStatus().getCode() == Status.Code.Ok) {
             try {
                 // A damaged file gets no checksums, so the DatabaseScrubber will scrub it again.
                 DatabaseRecovery.scrub(Path.of(file.getFilePath()), log);
@@ -56,6 +58,9 @@ final class NewFileListener extends AbstractEventListener {
 
     /** Must also be called after RocksDB has been opened or closed, when it sends no events. */
     synchronized void onManifestChanged() {
+        if (log == null) {
+            return;
+        }
         try {
             LogFileCorrection.storeManifestChecksums(database);
         } catch (IOException | RuntimeException e) {

@@ -1,0 +1,54 @@
+package io.spirula.rgw.store.file;
+
+import io.spirula.rgw.gateway.BlobRef;
+import io.spirula.rgw.store.StoreException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+
+/** One piece of a blob that a backup must have. Stores and backups keep it under the same relative path. */
+record BackupPiece(BlobReferences.Reference reference, long index) {
+    /** Passes all pieces that the gateway may read to a visitor. */
+    static void forEach(BlobReferences references, Consumer<BackupPiece> visitor) {
+        references.forEach(reference -> {
+            for (long index = 0; index < reference.neededPieces(); index++) {
+                visitor.accept(new BackupPiece(reference, index));
+            }
+        });
+    }
+
+    Path fileIn(Path directory) {
+        BlobRef blob = reference.blob();
+        return BlobDirectory.pieceFile(directory.resolve(FileStore.BLOBS), blob.place(), blob.id(), index);
+    }
+
+    private int dataBytes() {
+        BlobRef blob = reference.blob();
+        return (int) Math.min(blob.pieceBytes(), blob.length() - index * blob.pieceBytes());
+    }
+
+    long fileBytes() {
+        return BlobPieceFile.fileBytes(dataBytes());
+    }
+
+    /** Returns whether a directory has a file of the right size, without reading it. */
+    boolean isIn(Path directory) {
+        return fileIn(directory).toFile().length() == fileBytes();
+    }
+
+    /** Reads a file, and returns whether it has this piece's size and right checksums. */
+    boolean isIntact(Path file) {
+        try {
+            BlobPieceFile.verify(file, dataBytes());
+            return true;
+        } catch (IOException | StoreException e) {
+            return false;
+        }
+    }
+
+    /** Returns the line that reports the piece as lost in a directory. */
+    String damageIn(Path directory) {
+        return ("the object '" + reference.key().utf8() + "' has a missing or damaged file: " + fileIn(directory))
+                .replaceAll("\\p{Cntrl}", "?");
+    }
+}

@@ -1,0 +1,391 @@
+package io.spirula.rgw.store.file;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.common.stream.ByteAccumulator;
+import io.spirula.common.stream.ByteSource;
+import io.spirula.it.support.Tier;
+import io.spirula.rgw.crypt.EncryptionSettings;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.BucketObjects;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.gateway.MultipartUpload;
+import io.spirula.rgw.gateway.MultipartUploads;
+import io.spirula.rgw.gateway.NewObjectMetadata;
+import io.spirula.rgw.gateway.Versioning;
+import io.spirula.rgw.store.BlobStore;
+import io.spirula.rgw.store.StoreException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag(Tier.CI)
+class StoreBackupsTest {
+    private static final NettyReactor REACTOR = NettyReactor.start("store-backups-test");
+    private static final int SIZE = 100_000;
+
+    private final Path root;
+    private final Path backup;
+    private final Gateway live;
+    private final List<String> damage = new CopyOnWriteArrayList<>();
+    private int restores;
+
+    /** A gateway with one bucket, whose garbage is due at once. */
+    private record Gateway(FileStore store, GatewayStorageLayer layer) implements AutoCloseable {
+        static Gateway open(Path directory) {
+            FileStore store = FileStore.open(directory, REACTOR, false);
+            return new Gateway(
+                    store,
+                    get(() -> GatewayStorageLayer.open(
+                            store, REACTOR.clock(), new SecureRandom(), Duration.ZERO, EncryptionSettings.DEFAULT)));
+        }
+
+        BucketObjects objects() {
+            return layer.objects(requireNonNull(get(() -> layer.buckets().find("", "bucket"))));
+        }
+
+        void put(String key, Bytes data) {
+            BucketObjects objects = objects();
+            get(() -> objects.put(Bytes.of(key), metadata(data.size()), ByteSource.of(data), _ -> {}));
+        }
+
+        void delete(String key) {
+            BucketObjects objects = objects();
+            get(() -> objects.delete(Bytes.of(key), null, "", _ -> {}));
+        }
+
+        MultipartUpload upload(String key, Bytes part) {
+            MultipartUploads uploads = objects().uploads();
+            MultipartUpload upload = get(() -> uploads.start(Bytes.of(key), metadata(0), ""));
+            get(() -> uploads.putPart(Bytes.of(key), upload, 1, part.size(), ByteSource.of(part), null, _ -> Map.of()));
+            return upload;
+        }
+
+        void complete(String key, MultipartUpload upload) {
+            MultipartUploads uploads = objects().uploads();
+            get(() -> uploads.complete(
+                    Bytes.of(key),
+                    upload,
+                    parts -> new MultipartUploads.ObjectToAssemble(List.copyOf(parts.values()), "etag", Map.of()),
+                    _ -> {}));
+        }
+
+        void collectGarbage() {
+            get(() -> layer.garbageCollector().collect(true));
+        }
+
+        /** Returns the data of those keys that exist. */
+        Map<String, Bytes> read(String... keys) {
+            BucketObjects objects = objects();
+            Map<String, Bytes> all = new TreeMap<>();
+            for (String key : keys) {
+                var version = get(() -> objects.findWithData(Bytes.of(key), null));
+                if (version != null) {
+                    all.put(
+                            key,
+                            get(() -> objects.read(Bytes.of(key), version, null, 0, version.size())
+                                    .thenCompose(source -> ByteAccumulator.all(source, _ -> {}))));
+                }
+            }
+            return all;
+        }
+
+        @Override
+        public void close() {
+            store.close();
+        }
+    }
+
+    StoreBackupsTest(@TempDir Path root) throws IOException {
+        this.root = root;
+        backup = Files.createDirectory(root.resolve("backup"));
+        live = Gateway.open(root.resolve("live"));
+        Bucket draft = new Bucket("", "bucket", "", "", Instant.EPOCH, Versioning.OFF, false, Bytes.EMPTY, Map.of());
+        get(() -> live.layer.buckets().create(draft));
+        live.put("a", data(1, SIZE));
+    }
+
+    @AfterEach
+    void close() {
+        live.close();
+    }
+
+    @AfterAll
+    static void stop() {
+        REACTOR.close();
+    }
+
+    private static <T> T get(Supplier<CompletableFuture<T>> call) {
+        return CompletableFuture.completedFuture(call)
+                .thenComposeAsync(Supplier::get, REACTOR)
+                .orTimeout(2, TimeUnit.MINUTES)
+                .join();
+    }
+
+    private static NewObjectMetadata metadata(long size) {
+        return new NewObjectMetadata("", "STANDARD", size, Bytes.EMPTY, Map.of(), Map::of);
+    }
+
+    private static Bytes data(int seed, int size) {
+        byte[] data = new byte[size];
+        new Random(seed).nextBytes(data);
+        return Bytes.wrap(data);
+    }
+
+    /** Returns an observer that passes the number of each report of progress to {@code step}. */
+    private StoreBackups.Observer observer(IntConsumer step) {
+        return new StoreBackups.Observer() {
+            private int steps;
+
+            @Override
+            public void progress(long doneBytes, long totalBytes) {
+                step.accept(steps++);
+            }
+
+            @Override
+            public void damaged(String line) {
+                damage.add(line);
+            }
+        };
+    }
+
+    private StoreBackups.Result backUp() {
+        return live.store.backups().create(backup, false, observer(_ -> {}));
+    }
+
+    private long verify(boolean fix) {
+        return StoreBackups.verify(backup, fix, observer(_ -> {})).damagedPieces();
+    }
+
+    private Gateway restore() {
+        Path store = root.resolve("restored" + restores++);
+        assertThat(StoreBackups.restore(backup, store, observer(_ -> {})).damagedPieces())
+                .isZero();
+        return Gateway.open(store);
+    }
+
+    private static List<Path> files(Path directory, String suffix) throws IOException {
+        try (Stream<Path> all = Files.walk(directory)) {
+            return all.filter(
+                            file -> Files.isRegularFile(file) && file.toString().endsWith(suffix))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    private static void damage(Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[10] ^= 0x55;
+        Files.write(file, bytes);
+    }
+
+    @Test
+    void theBackupHasTheStateOfItsBeginningWhateverClientsAndTheCollectorDoMeanwhile() throws IOException {
+        Bytes large = data(2, BlobStore.PIECE_BYTES + 1);
+        live.put("large", large);
+        live.put("inline", data(3, 5000));
+        live.complete("parts", live.upload("parts", data(4, SIZE)));
+        MultipartUpload open = live.upload("open", data(5, SIZE));
+        String[] keys = {"a", "large", "inline", "parts", "open", "later"};
+        Map<String, Bytes> before = live.read(keys);
+
+        live.store.backups().create(backup, false, observer(step -> {
+            if (step == 0) {
+                live.put("a", data(6, SIZE));
+                live.put("later", data(7, SIZE));
+                live.complete("open", open);
+                Stream.of("large", "inline", "parts", "open").forEach(live::delete);
+                live.collectGarbage();
+                live.store.db.flush();
+                assertThatThrownBy(this::backUp).hasMessageContaining("another backup of this store is running");
+            }
+        }));
+
+        assertThat(damage).isEmpty();
+        assertThat(files(root.resolve("live/blobs"), "")).hasSize(2);
+        assertThat(root.resolve("live/new")).isEmptyDirectory();
+        assertThat(verify(false)).isZero();
+        try (Gateway restored = restore()) {
+            assertThat(restored.read(keys)).hasSize(4).isEqualTo(before);
+            assertThat(restored.store.hasSaferDefaults()).isTrue();
+            restored.complete("open", open);
+            assertThat(restored.read("open")).containsValue(data(5, SIZE));
+        }
+    }
+
+    @Test
+    void aLaterBackupCopiesOnlyWhatIsNewAndDropsWhatIsDeleted() throws IOException {
+        live.put("kept", data(2, 10 * SIZE));
+        for (int i = 0; i < 30; i++) {
+            live.put("inline" + i, data(i, 10_000));
+        }
+        assertThat(backUp().copiedBytes()).isGreaterThan(14 * SIZE);
+        live.put("a", data(3, SIZE));
+
+        assertThat(backUp().copiedBytes()).isBetween((long) SIZE, 2L * SIZE);
+
+        assertThat(files(backup.resolve("blobs"), "")).hasSize(2);
+        try (Gateway restored = restore()) {
+            assertThat(restored.read("a", "kept", "inline0")).isEqualTo(live.read("a", "kept", "inline0"));
+        }
+    }
+
+    @Test
+    void aBackupThatIsInterruptedAtAnyStepLeavesTheOldOrTheNewState() throws IOException {
+        backUp();
+        Map<String, Bytes> old = live.read("a", "b");
+        live.delete("a");
+        live.put("b", data(2, SIZE));
+        live.collectGarbage();
+        boolean isComplete = false;
+        for (int stop = 0; !isComplete; stop += 2) {
+            int last = stop;
+            try {
+                live.store.backups().create(backup, false, observer(step -> {
+                    if (step >= last) {
+                        throw new StoreException("interrupted");
+                    }
+                }));
+                isComplete = true;
+            } catch (StoreException e) {
+                assertThat(e).hasMessage("interrupted");
+            }
+            try (Gateway restored = restore()) {
+                assertThat(restored.read("a", "b")).isIn(isComplete ? live.read("b") : old, live.read("b"));
+            }
+        }
+        assertThat(files(backup.resolve("blobs"), "")).hasSize(1);
+    }
+
+    @Test
+    void aCrashInTheSwitchOfTheDatabaseLeavesABackup() throws IOException {
+        backUp();
+        Files.move(backup.resolve("db"), backup.resolve("db.new"));
+        Files.createDirectory(backup.resolve("db.old"));
+
+        assertThat(verify(false)).isZero();
+        restore().close();
+        backUp();
+    }
+
+    @Test
+    void noGatewayOpensABackupOrAnIncompleteRestore() {
+        backUp();
+        Path store = root.resolve("restored" + restores);
+        assertThatThrownBy(() -> StoreBackups.restore(backup, store, observer(_ -> {
+                    throw new StoreException("interrupted");
+                })))
+                .hasMessage("interrupted");
+
+        assertThatThrownBy(() -> Gateway.open(backup)).hasMessageContaining("has a backup");
+        assertThatThrownBy(() -> Gateway.open(store)).hasMessageContaining("a restore that is not complete");
+        restore().close();
+        assertThatThrownBy(() -> StoreBackups.restore(backup, store, observer(_ -> {})))
+                .hasMessageContaining("it has a store");
+    }
+
+    @Test
+    void damageInTheBackupIsFoundAndReplaced() throws IOException {
+        backUp();
+        damage(files(backup.resolve("blobs"), "").getFirst());
+        assertThat(verify(true)).isOne();
+        assertThat(damage).singleElement().asString().contains("the object 'a'");
+        damage(files(backup, ".sst").getFirst());
+        assertThatThrownBy(() -> verify(false)).isInstanceOf(StoreException.class);
+
+        backUp();
+
+        assertThat(verify(false)).isZero();
+    }
+
+    @Test
+    void damageInTheStoreIsReportedAndSpoilsNoCopy() throws IOException {
+        backUp();
+        live.put("b", data(2, SIZE));
+        for (Path piece : files(root.resolve("live/blobs"), "")) {
+            damage(piece);
+        }
+        live.put("c", data(3, SIZE));
+
+        assertThat(backUp().damagedPieces()).isOne();
+
+        assertThat(verify(false)).isOne();
+        assertThat(damage).hasSize(2).allMatch(line -> line.contains("the object 'b'"));
+    }
+
+    @Test
+    void anEmptyOrRebuiltStoreDoesNotReplaceTheBackupUnlessForced() throws IOException {
+        backUp();
+        new DatabaseRebuild(root.resolve("live"), live.store.db, new DamageLog(root, REACTOR.clock()), Instant.EPOCH)
+                .run(() -> false);
+        assertThatThrownBy(this::backUp).hasMessageContaining("before a restore or a rebuild");
+        try (Gateway empty = Gateway.open(root.resolve("bare mount point"))) {
+            assertThatThrownBy(() -> empty.store.backups().create(backup, false, observer(_ -> {})))
+                    .hasMessageContaining("of another store");
+        }
+
+        live.store.backups().create(backup, true, observer(_ -> {}));
+
+        assertThat(backUp().copiedBytes()).isLessThan(SIZE);
+        try (Gateway restored = restore()) {
+            assertThat(restored.read("a")).containsValue(data(1, SIZE));
+        }
+    }
+
+    @Test
+    void nothingIsWrittenToTheMountPointOfAMissingDisk() throws IOException {
+        backUp();
+        Files.move(backup, root.resolve("unmounted"));
+        assertThatThrownBy(this::backUp).hasMessageContaining("no such directory");
+        Files.createDirectory(backup);
+        assertThatThrownBy(this::backUp).hasMessageContaining("mount its disk");
+        assertThat(backup).isEmptyDirectory();
+    }
+
+    @Test
+    void evenForceDoesNotWriteToAnUnsafeDirectory() throws IOException {
+        Gateway.open(root.resolve("other")).close();
+        Files.setPosixFilePermissions(backup, PosixFilePermissions.fromString("rwxrwxrwx"));
+        Files.createSymbolicLink(root.resolve("link"), root.resolve("live/new"));
+        Map.of("other", "not empty", "backup", "all users may write", "link", "inside", ".", "contain")
+                .forEach((name, reason) -> assertThatThrownBy(
+                                () -> live.store.backups().create(root.resolve(name), true, observer(_ -> {})))
+                        .hasMessageContaining(reason));
+    }
+
+    @Test
+    void aHoldEndsWhenTheDiskIsNearlyFull() throws IOException {
+        try (RemovalHold hold = new RemovalHold(backup, 1)) {
+            Path first = Files.createFile(root.resolve("x.0"));
+            Path second = Files.createFile(root.resolve("x.1"));
+            hold.remove(first);
+            assertThat(hold.held(first)).exists();
+            hold.endIfFreeSpaceIsBelow(Long.MAX_VALUE);
+            hold.remove(second);
+            assertThat(hold.held(second)).doesNotExist();
+        }
+    }
+}
