@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,6 +108,11 @@ public final class SimMessenger implements Messenger {
     @Override
     public void bind(EntityAddr address, EntityAddr announced) {
         real.bind(announced, announced); // a simulated host has no other address
+    }
+
+    @Override
+    public void probe(EntityAddr address, Consumer<Boolean> reached) {
+        real.probe(address, reached);
     }
 
     @Override

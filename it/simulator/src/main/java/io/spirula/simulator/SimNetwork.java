@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,29 @@ public final class SimNetwork {
 
     private record DirectedHostPair(SimHost from, SimHost to) {}
 
+    /**
+     * A firewall's rule, which drops the packets from one host to some listening ports of another. Connections in the
+     * other direction pass. Two rules are equal only if they are the same object.
+     */
+    public static final class FirewallRule {
+        private final SimHost from;
+        private final SimHost to;
+        private final IntPredicate ports;
+        private final boolean sparesEstablished;
+
+        /**
+         * Creates a rule.
+         *
+         * @param sparesEstablished whether only new connections are dropped, as by a firewall that tracks connections
+         */
+        public FirewallRule(SimHost from, SimHost to, IntPredicate ports, boolean sparesEstablished) {
+            this.from = from;
+            this.to = to;
+            this.ports = ports;
+            this.sparesEstablished = sparesEstablished;
+        }
+    }
+
     private static final int FIRST_EPHEMERAL_PORT = 32_768;
 
     private final Simulation simulation;
@@ -62,6 +86,7 @@ public final class SimNetwork {
     private DataBufferPool buffers = DataBufferPool.NONE;
     private long socketsOpened;
     private final Set<DirectedHostPair> cuts = new HashSet<>();
+    private final List<FirewallRule> firewall = new ArrayList<>();
     private long leastDelayNanos = 50_000;
     private long mostDelayNanos = 500_000;
     private long usualMostNanos = mostDelayNanos;
@@ -231,8 +256,29 @@ public final class SimNetwork {
         cuts.remove(new DirectedHostPair(from, to));
     }
 
-    /** Restores all cut links, and stops damaging streams. */
+    /** Drops packets until {@link #heal} or {@link #unblock}. */
+    public void block(FirewallRule rule) {
+        firewall.add(rule);
+    }
+
+    public void unblock(FirewallRule rule) {
+        firewall.remove(rule);
+    }
+
+    /** Returns whether a firewall drops a packet to a port, of a new connection or of an established one. */
+    boolean isBlocked(SimHost from, SimHost to, int port, boolean isEstablished) {
+        return !firewall.isEmpty()
+                && port < FIRST_EPHEMERAL_PORT
+                && firewall.stream()
+                        .anyMatch(rule -> rule.from == from
+                                && rule.to == to
+                                && rule.ports.test(port)
+                                && !(isEstablished && rule.sparesEstablished));
+    }
+
+    /** Restores all cut links and blocked ports, and stops damaging streams. */
     public void heal() {
+        firewall.clear();
         cuts.clear();
         streamFaults.clear();
     }
@@ -299,10 +345,10 @@ public final class SimNetwork {
         return hosts.get(address.host());
     }
 
-    /** Returns whether either direction between a host and an address is cut. */
+    /** Returns whether either direction between a host and an address is cut, or a firewall drops new connections. */
     boolean isCut(SimHost from, EntityAddr to) {
         SimHost host = hostAt(to);
-        return host != null && (isCut(from, host) || isCut(host, from));
+        return host != null && (isCut(from, host) || isCut(host, from) || isBlocked(from, host, to.port(), false));
     }
 
     void joined(SimMessenger messenger) {

@@ -192,7 +192,9 @@ final class SimSocket implements Transport.ByteStreamConnection, Transport.ByteS
             dropInFlight();
             return;
         }
-        if (network.isCut(host, to.host) || to.dead && network.isCut(to.host, host)) {
+        if (network.isCut(host, to.host)
+                || network.isBlocked(host, to.host, remoteAddress().port(), true)
+                || to.dead && network.isCut(to.host, host)) {
             retransmit();
             return;
         }

@@ -7,11 +7,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The listening port and the sockets of one messenger on the simulated network. */
 final class SimTransport implements Transport {
     private static final long FIRST_SYN_RETRY_NANOS = 1_000_000_000L;
+    private static final long PROBE_ROUND_TRIP_NANOS = 500_000;
 
     final SimNetwork network;
     final SimHost host;
@@ -55,6 +57,27 @@ final class SimTransport implements Transport {
         } else {
             network.simulation().after(leftNanos, host, () -> handler.closed("connection timed out", false));
         }
+    }
+
+    /**
+     * Sends a SYN each second until one is answered. The listening process is not told, because the connection is
+     * closed at once. A probe draws no random numbers, so that its interval does not decide which faults a seed meets.
+     */
+    @Override
+    public void probe(EntityAddr target, Consumer<Boolean> reached) {
+        probe(target, reached, PROBE_ROUND_TRIP_NANOS, connectTimeout.toNanos());
+    }
+
+    private void probe(EntityAddr target, Consumer<Boolean> reached, long delayNanos, long leftNanos) {
+        network.simulation().after(delayNanos, host, () -> {
+            if (!network.isCut(host, target)) {
+                reached.accept(network.listener(target) != null);
+            } else if (leftNanos <= delayNanos) {
+                reached.accept(false);
+            } else {
+                probe(target, reached, FIRST_SYN_RETRY_NANOS, leftNanos - delayNanos);
+            }
+        });
     }
 
     /** Passes a new connection to the process. As with a real kernel, the connection exists even if it is stalled. */

@@ -9,6 +9,7 @@ import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** A messenger whose connections only record the messages that are sent. */
 public final class FakeMessenger implements Messenger {
@@ -36,6 +37,11 @@ public final class FakeMessenger implements Messenger {
 
     @Override
     public void bind(EntityAddr address, EntityAddr announced) {}
+
+    @Override
+    public void probe(EntityAddr address, Consumer<Boolean> reached) {
+        throw new UnsupportedOperationException("only OSDs probe ports");
+    }
 
     @Override
     public void rebind(int nonce) {}

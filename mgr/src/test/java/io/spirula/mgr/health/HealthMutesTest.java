@@ -17,6 +17,8 @@ class HealthMutesTest {
 
     @BeforeEach
     void threeOsds() {
+        // These OSDs send no reports, which must not raise OSD_UNREACHABLE while time passes.
+        mon.command("{\"prefix\":\"config set\",\"who\":\"global\",\"name\":\"mgr_stats_period\",\"value\":\"3600\"}");
         mon.bootOsd(0);
         mon.bootOsd(1);
         mon.bootOsd(2);

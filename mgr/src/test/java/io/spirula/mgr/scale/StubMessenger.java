@@ -134,6 +134,11 @@ final class StubMessenger implements Messenger {
     }
 
     @Override
+    public void probe(EntityAddr address, Consumer<Boolean> reached) {
+        throw new UnsupportedOperationException("only OSDs probe ports");
+    }
+
+    @Override
     public void rebind(int nonce) {}
 
     @Override

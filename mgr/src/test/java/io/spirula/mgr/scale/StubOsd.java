@@ -146,7 +146,7 @@ final class StubOsd {
             }
         }
         if ((++ticks + id) % 300 == 0) {
-            send(new OsdBeacon(epoch, home.stream().map(pg -> pg.id).toList(), 1, Instant.EPOCH, 300));
+            send(new OsdBeacon(epoch, home.stream().map(pg -> pg.id).toList(), 1, Instant.EPOCH, 300, List.of()));
         }
         peer(true);
     }

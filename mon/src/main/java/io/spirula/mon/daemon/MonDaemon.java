@@ -30,6 +30,7 @@ import io.spirula.common.control.SingleTaskTimer;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.maps.mon.MonMap;
@@ -69,6 +70,7 @@ import io.spirula.mon.health.HealthService;
 import io.spirula.mon.health.MaintenanceHealth;
 import io.spirula.mon.health.MonDiskHealth;
 import io.spirula.mon.health.OldVersionHealth;
+import io.spirula.mon.health.UnreachableOsdHealth;
 import io.spirula.mon.log.LogService;
 import io.spirula.mon.mdsmap.FsHealth;
 import io.spirula.mon.mdsmap.MdsBeaconHandler;
@@ -384,6 +386,7 @@ public final class MonDaemon {
         health.addChecks(versions::check);
         health.addChecks(scrub::check);
         health.addChecks(new MaintenanceHealth(configKeys)::check);
+        health.addChecks(this::checkUnreachableOsds);
         monmap.listen(() -> reactor.execute(() -> membership.bootstrap("the monitor map changed")));
     }
 
@@ -705,6 +708,12 @@ public final class MonDaemon {
                     nanos -> proposals.whenWriteable(() -> {
                         poolQuotas.tick();
                         removedSnaps.tick();
+                        osdReports
+                                .unreachable()
+                                .tick(
+                                        osdmap.map(),
+                                        reports.digest().osds(),
+                                        env.clock().nanoTime());
                         health.tick();
                         manager.sendState();
                     }));
@@ -713,6 +722,18 @@ public final class MonDaemon {
             if (auth.needsGlobalIds()) {
                 askForGlobalIds();
             }
+        }
+    }
+
+    private void checkUnreachableOsds(Consumer<HealthCheck> add) {
+        if (proposals.isLeading()) {
+            UnreachableOsdHealth.check(
+                    osdReports.unreachable(),
+                    osdmap.map(),
+                    reports.isOverdue() ? EntityAddrs.NONE : mgrmap.map().activeAddrs(),
+                    osd -> osdmap.metadata(osd).getOrDefault("hostname", "an unknown host"),
+                    env.config(),
+                    add);
         }
     }
 

@@ -1,8 +1,8 @@
 package io.spirula.mon.failure;
 
+import io.spirula.common.control.OsdSubtrees;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdXInfo;
-import io.spirula.crush.AbstractCrushMap;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -98,7 +98,9 @@ public final class OsdFailureReports {
             return null;
         }
         TreeSet<String> subtrees = new TreeSet<>();
-        reporters.keySet().forEach(reporter -> subtrees.add(subtree(map, reporter, settings.reporterSubtreeLevel())));
+        reporters
+                .keySet()
+                .forEach(reporter -> subtrees.add(OsdSubtrees.nameOf(map, reporter, settings.reporterSubtreeLevel())));
         return subtrees.size() >= settings.minDownReporters()
                 ? new MarkDownDecision(target, subtrees.size(), failedFor, grace)
                 : null;
@@ -110,16 +112,6 @@ public final class OsdFailureReports {
      */
     private static long failedSince(TreeMap<Integer, Long> reporters) {
         return reporters.values().stream().mapToLong(Long::longValue).max().orElseThrow();
-    }
-
-    /** Returns the name of the OSD's CRUSH ancestor of the given type, or the OSD's own name if there is none. */
-    private static String subtree(OsdMap map, int osd, String type) {
-        for (AbstractCrushMap.AncestorBucket above : map.crushMap().fullLocation(osd)) {
-            if (above.type().equals(type)) {
-                return above.name();
-            }
-        }
-        return "osd." + osd;
     }
 
     /**

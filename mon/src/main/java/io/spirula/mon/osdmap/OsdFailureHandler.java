@@ -19,6 +19,7 @@ import io.spirula.mon.failure.OsdBeaconTracker;
 import io.spirula.mon.failure.OsdFailureReports;
 import io.spirula.mon.failure.OsdFailureSettings;
 import io.spirula.mon.failure.OsdMarkPolicy;
+import io.spirula.mon.failure.UnreachableOsds;
 import io.spirula.mon.failure.WallAndMonotonicTime;
 import io.spirula.mon.log.LogService;
 import io.spirula.mon.service.PaxosProposalQueue;
@@ -36,6 +37,8 @@ import java.util.function.BiConsumer;
  */
 final class OsdFailureHandler {
     private static final int DECISIONS_PER_TICK_MAX = 1_000;
+
+    final UnreachableOsds unreachable = new UnreachableOsds();
 
     private final OsdmapService osdmap;
     private final PaxosProposalQueue proposals;
@@ -61,15 +64,20 @@ final class OsdFailureHandler {
 
     void begin() {
         reports.forgetAll();
+        unreachable.begin(clock.nanoTime());
         beacons.begin(clock.nanoTime());
     }
 
     void booted(int osd) {
         reports.forget(osd);
+        unreachable.reported(osd, List.of(), clock.nanoTime());
         beacons.heard(osd, clock.nanoTime(), Duration.ZERO);
     }
 
     void beacon(MonSession session, int osd, OsdBeacon m) {
+        if (osdmap.map().exists(osd)) {
+            unreachable.reported(osd, m.unreachable(), clock.nanoTime());
+        }
         if (osdmap.isUpInstance(session, osd)) {
             beacons.heard(osd, clock.nanoTime(), Duration.ofSeconds(m.reportIntervalSeconds()));
             OsdXInfo known = osdmap.pendingMapForPeering().osd(osd).xinfo();

@@ -21,6 +21,7 @@ import io.spirula.common.message.osd.OsdPgCreated;
 import io.spirula.common.message.osd.OsdPgReadyToMerge;
 import io.spirula.common.message.osd.OsdPgTemp;
 import io.spirula.common.types.PgId;
+import io.spirula.mon.failure.UnreachableOsds;
 import io.spirula.mon.log.LogService;
 import io.spirula.mon.service.PaxosProposalQueue;
 import io.spirula.mon.session.MonSession;
@@ -50,6 +51,11 @@ public final class OsdMessageHandler {
         this.proposals = proposals;
         failures = new OsdFailureHandler(osdmap, proposals, log, clock, config);
         boots = new OsdBootHandler(osdmap, proposals, log, clock, config, failures::booted);
+    }
+
+    /** Returns what the OSDs have reported about ports that cannot be reached. */
+    public UnreachableOsds unreachable() {
+        return failures.unreachable;
     }
 
     /** Discards all failure reports and beacon times of the OSDs. Called when this monitor becomes the leader. */

@@ -11,6 +11,7 @@ import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityType;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** A messenger without a network. A test passes messages to its dispatcher. */
 public final class FakeMessenger implements Messenger {
@@ -37,6 +38,11 @@ public final class FakeMessenger implements Messenger {
     @Override
     public void requireFeatures(long features) {
         requiredFeatures = features;
+    }
+
+    @Override
+    public void probe(EntityAddr address, Consumer<Boolean> reached) {
+        throw new UnsupportedOperationException("only OSDs probe ports");
     }
 
     @Override

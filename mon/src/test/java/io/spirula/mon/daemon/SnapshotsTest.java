@@ -67,7 +67,7 @@ class SnapshotsTest extends SnapshotsFixture<TestMonitor> {
     void theMapHasTheTimeOfAnOsdsLastCheckForPurgedSnapshots() {
         Instant time = Instant.parse("2026-01-02T03:04:05Z");
         for (Instant scrubbed : List.of(time, time.minusSeconds(1), time)) {
-            mon.monitor.dispatch(osd, new OsdBeacon(map().epoch(), List.of(), 0, scrubbed, 300));
+            mon.monitor.dispatch(osd, new OsdBeacon(map().epoch(), List.of(), 0, scrubbed, 300, List.of()));
             mon.reactor.settle();
         }
         assertThat(map().osd(0).xinfo().lastPurgedSnapsScrub()).isEqualTo(time);

@@ -70,7 +70,8 @@ class TemporaryActingTest {
         long before = threads.getCurrentThreadAllocatedBytes();
         for (int i = 0; i < 20; i++) {
             send(i % 3, wish(ledBy(2), true));
-            mon.monitor.dispatch(osds.get(0), new OsdBeacon(map().epoch(), List.of(), 1, Instant.EPOCH, 300));
+            mon.monitor.dispatch(
+                    osds.get(0), new OsdBeacon(map().epoch(), List.of(), 1, Instant.EPOCH, 300, List.of()));
         }
         long bytes = threads.getCurrentThreadAllocatedBytes() - before;
 

@@ -5,6 +5,7 @@ import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.message.osd.OsdFailure;
 import io.spirula.common.message.osd.OsdPing;
+import io.spirula.common.message.osd.PortProbe;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.pg.stats.OsdStat;
 import io.spirula.common.types.EntityAddrs;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends and answers this OSD's heartbeats, over two connections to each peer, one per network, and reports silent
@@ -32,6 +34,8 @@ import java.util.TreeSet;
 final class HeartbeatService {
     /** The interval at which a peer that refuses connections is reported again. */
     private static final Duration AGAIN = Duration.ofSeconds(1);
+
+    final ReachabilityService reachability;
 
     private final OsdCore core;
     private final OsdBootSequence boot;
@@ -63,6 +67,7 @@ final class HeartbeatService {
         this.disk = disk;
         clock = core.reactor.clock();
         heartbeats = new HeartbeatTracker(this::settings);
+        reachability = new ReachabilityService(core, boot, heartbeats);
     }
 
     private HeartbeatSettings settings() {
@@ -126,10 +131,11 @@ final class HeartbeatService {
 
     /**
      * Forgets the peers' heartbeat replies and pings them again, because this OSD was marked down while running and has
-     * to find out whether it can reach others.
+     * to find out whether it can reach others, and they can reach it.
      */
     void recheckPeers() {
         heartbeats.forgetAnswers(core.map());
+        reachability.forget();
         beat();
     }
 
@@ -141,9 +147,12 @@ final class HeartbeatService {
     void beat() {
         OsdMap map = core.map();
         long now = clock.nanoTime();
-        OsdPing ping = ping(OsdPing.Op.PING, now);
+        OsdPing plain = ping(OsdPing.Op.PING, now, null);
         heartbeats.sent(now);
+        reachability.beforeHeartbeats(now);
         for (int osd : heartbeats.watched()) {
+            PortProbe request = reachability.requestTo(osd);
+            OsdPing ping = request == null ? plain : ping(OsdPing.Op.PING, now, request);
             for (HeartbeatNetwork side : HeartbeatNetwork.values()) {
                 send(osd, side, addrs(map.osd(osd), side), ping);
             }
@@ -172,7 +181,7 @@ final class HeartbeatService {
         link.connection.attach(link);
     }
 
-    private OsdPing ping(OsdPing.Op op, long nowNanos) {
+    private OsdPing ping(OsdPing.Op op, long nowNanos, @Nullable PortProbe request) {
         Duration monotonic = Duration.ofNanos(nowNanos);
         return new OsdPing(
                 core.map().fsid(),
@@ -183,7 +192,8 @@ final class HeartbeatService {
                 monotonic,
                 monotonic,
                 null,
-                OsdPing.DEFAULT_PADDING);
+                OsdPing.DEFAULT_PADDING,
+                request);
     }
 
     /** Sends the monitors new failure reports and withdrawals. */
@@ -224,6 +234,7 @@ final class HeartbeatService {
                     link.answered = true;
                     long sent = ping.monotonicPingStamp().toNanos();
                     heartbeats.answered(link.osd, link.side, sent, clock.nanoTime(), clock.now());
+                    reachability.answered(link.osd, ping.probe(), sent);
                     peerHasMap(link.osd, ping.epoch());
                 }
             }
@@ -238,22 +249,27 @@ final class HeartbeatService {
         if (!fsid.equals(ping.fsid()) || !disk.isHealthy()) {
             return;
         }
+        reply(connection, ping, reachability.answer(osd, ping.probe(), result -> reply(connection, ping, result)));
+        if (map.isUp(osd)) {
+            peerHasMap(osd, ping.epoch());
+        } else if (!map.exists(osd)
+                || Integer.compareUnsigned(map.osd(osd).info().downAt(), ping.epoch()) > 0) {
+            connection.send(ping(OsdPing.Op.YOU_DIED, clock.nanoTime(), null));
+        }
+    }
+
+    private void reply(Connection connection, OsdPing ping, @Nullable PortProbe answer) {
         connection.send(new OsdPing(
-                fsid,
-                map.epoch(),
+                ping.fsid(),
+                core.map().epoch(),
                 OsdPing.Op.PING_REPLY,
                 ping.pingStamp(),
                 core.upFrom(),
                 ping.monotonicPingStamp(),
                 Duration.ofNanos(clock.nanoTime()),
                 null,
-                ping.padding()));
-        if (map.isUp(osd)) {
-            peerHasMap(osd, ping.epoch());
-        } else if (!map.exists(osd)
-                || Integer.compareUnsigned(map.osd(osd).info().downAt(), ping.epoch()) > 0) {
-            connection.send(ping(OsdPing.Op.YOU_DIED, clock.nanoTime()));
-        }
+                ping.padding(),
+                answer));
     }
 
     /** Shares newer OSD maps with a peer whose heartbeat shows an older epoch. */

@@ -35,19 +35,19 @@ final class OsdBootSequence {
         /** Called when this OSD is up. */
         void active();
 
-        /**
-         * Called when this OSD was marked down while running. Before it boots again, it must show that it can reach its
-         * peers.
-         */
+        /** Called when this OSD was marked down while running. */
         void markedDown();
 
-        /** Returns whether the disk works and enough heartbeat peers answer, so that the OSD may boot again. */
+        /** Called when this OSD must find out whether it and its peers reach each other, before it boots. */
+        void checkPeers();
+
+        /** Returns whether the disk works and this OSD and its peers reach each other, so that it may boot. */
         boolean isHealthy();
     }
 
     /** The phases of booting. */
     enum Phase {
-        /** The OSD was wrongly marked down, and waits until it can reach its peers again. */
+        /** The OSD was marked down while running, and waits until it and its peers reach each other again. */
         WAITING_FOR_HEALTHY,
         /** The OSD waits for the newest map. */
         PREBOOT,
@@ -65,6 +65,7 @@ final class OsdBootSequence {
     private final OsdCrushRegistration placement;
     private Phase phase = Phase.PREBOOT;
     private boolean placed;
+    private boolean hasWaited;
     private int bootEpoch;
 
     OsdBootSequence(OsdCore core, LocationHook hook, Listener owner) {
@@ -123,6 +124,8 @@ final class OsdBootSequence {
                     || Integer.compareUnsigned(core.map().epoch(), (int) versions.newest()) < 0) {
                 core.askForMaps();
                 core.reactor.schedule(RETRY.jittered(core.random), this::startIfWaiting);
+            } else if (core.meta.wasUnreachable() && !hasWaited) { // A restart does not open a firewall.
+                waitForHealthy();
             } else {
                 place();
             }
@@ -146,6 +149,7 @@ final class OsdBootSequence {
                     phase = Phase.ACTIVE;
                     bootEpoch = bootEpoch == 0 ? now.epoch() : bootEpoch;
                     LOG.info("osd.{} is up in epoch {}", core.whoami, now.epoch());
+                    core.meta.saveUnreachable(false);
                     owner.active();
                 }
             }
@@ -176,10 +180,16 @@ final class OsdBootSequence {
                         new Transaction(), // sent once the store has the map: see isRestored
                         () -> core.monitors.send(new OsdMarkMeDead(now.epoch(), now.fsid(), core.whoami, now.epoch())));
             }
-            phase = Phase.WAITING_FOR_HEALTHY;
             owner.markedDown();
-            startOnceHealthy();
+            waitForHealthy();
         }
+    }
+
+    private void waitForHealthy() {
+        phase = Phase.WAITING_FOR_HEALTHY;
+        hasWaited = true;
+        owner.checkPeers();
+        startOnceHealthy();
     }
 
     private void startOnceHealthy() {

@@ -98,7 +98,7 @@ public final class OsdDaemon {
         heartbeats = new HeartbeatService(core, boot, disk);
         host = new OsdPgHost(core, boot, heartbeats, env.classes(), env.hooks());
         scrubScheduler = new ScrubScheduler(host, host.pgs, () -> loadAverage.getAsDouble());
-        beacons = new OsdBeaconSender(core, host.pgs, boot);
+        beacons = new OsdBeaconSender(core, host.pgs, boot, heartbeats.reachability);
         shutdown = new OsdShutdown(core, host.reports, boot);
 
         TrafficCounters traffic = new TrafficCounters();
@@ -171,6 +171,7 @@ public final class OsdDaemon {
         if (!boot.isStopping()) {
             disk.check();
             heartbeats.report();
+            beacons.reportUnreachablePorts();
             host.capacity.check();
             scrubScheduler.tick();
             host.pgs.expireWaiting();
@@ -220,13 +221,20 @@ public final class OsdDaemon {
                         + map.osd(core.whoami).info().downAt());
             }
             core.peers.rebind(core.random.nextInt());
+        }
+
+        @Override
+        public void checkPeers() {
             heartbeats.choose(host.pgs.all());
             heartbeats.recheckPeers();
         }
 
         @Override
         public boolean isHealthy() {
-            return disk.isHealthy() && heartbeats.mostAreHealthy();
+            // After a power failure, the map shows peers as up that may never return. A new process does not wait for
+            // them.
+            boolean reachesPeers = !boot.hasBooted() || heartbeats.mostAreHealthy();
+            return disk.isHealthy() && reachesPeers && heartbeats.reachability.mayBoot();
         }
     }
 

@@ -45,6 +45,9 @@ public final class OsdMetaStore {
     /** The key of the {@link #storeEpoch}. Its value is empty until the first boot. */
     private static final Bytes STORE_EPOCH_KEY = Bytes.of("store_epoch");
 
+    /** The key of {@link #wasUnreachable}, which is absent if that is false. */
+    private static final Bytes UNREACHABLE_KEY = Bytes.of("unreachable");
+
     private final ObjectStore store;
     private final LruMap<Integer, OsdMap> decoded = new LruMap<>(CACHED_MAPS);
     /**
@@ -56,6 +59,7 @@ public final class OsdMetaStore {
     private final int found;
     private OsdSuperblock superblock;
     private @Nullable Bytes storeEpoch;
+    private boolean wasUnreachable;
     private boolean hasTrimmed;
 
     private OsdMetaStore(ObjectStore store, OsdSuperblock superblock) {
@@ -63,6 +67,7 @@ public final class OsdMetaStore {
         found = superblock.newestMap();
         this.superblock = superblock;
         storeEpoch = value(store, SUPERBLOCK, STORE_EPOCH_KEY);
+        wasUnreachable = value(store, SUPERBLOCK, UNREACHABLE_KEY) != null;
     }
 
     private static ObjectId object(String name) {
@@ -139,6 +144,22 @@ public final class OsdMetaStore {
     void saveStoreEpoch(int epoch) {
         storeEpoch = new Encoder().u32(epoch).toBytes();
         store.submit(new Transaction().add(put(SUPERBLOCK, STORE_EPOCH_KEY, storeEpoch)), () -> {});
+    }
+
+    /** Returns whether the OSD has stayed down because peers could not connect to it, and has not been up since. */
+    boolean wasUnreachable() {
+        return wasUnreachable;
+    }
+
+    void saveUnreachable(boolean isUnreachable) {
+        if (isUnreachable != wasUnreachable) {
+            wasUnreachable = isUnreachable;
+            Transaction change = isUnreachable
+                    ? new Transaction().add(put(SUPERBLOCK, UNREACHABLE_KEY, Bytes.of("1")))
+                    : new Transaction()
+                            .add(CollectionId.META, new ObjectChange.OmapRemove(SUPERBLOCK, List.of(UNREACHABLE_KEY)));
+            store.submit(change, () -> {});
+        }
     }
 
     public OsdSuperblock superblock() {

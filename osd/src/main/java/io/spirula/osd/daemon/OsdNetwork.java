@@ -1,9 +1,13 @@
 package io.spirula.osd.daemon;
 
+import io.spirula.common.message.osd.UnreachablePort;
 import io.spirula.common.msgr.Messenger;
 import io.spirula.common.msgr.TrafficCounters;
 import io.spirula.common.tenant.ThrottleLedger;
+import io.spirula.common.types.EntityAddr;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * An OSD's messengers.
@@ -31,6 +35,18 @@ public record OsdNetwork(
         cluster.bind(settings.clusterAddr().withNonce(nonce));
         heartbeatFront.bind(settings.publicAddr().withPort(0).withNonce(nonce));
         heartbeatBack.bind(settings.clusterAddr().withPort(0).withNonce(nonce));
+    }
+
+    /** Returns the addresses at which this OSD listens, except those whose IP address it has not learnt yet. */
+    Map<UnreachablePort.Role, EntityAddr> ports() {
+        Map<UnreachablePort.Role, EntityAddr> ports = new EnumMap<>(UnreachablePort.Role.class);
+        ports.put(UnreachablePort.Role.PUBLIC, clients.addrs().front());
+        ports.put(UnreachablePort.Role.CLUSTER, cluster.addrs().front());
+        ports.put(UnreachablePort.Role.FRONT_HEARTBEAT, heartbeatFront.addrs().front());
+        ports.put(UnreachablePort.Role.BACK_HEARTBEAT, heartbeatBack.addrs().front());
+        ports.replaceAll((_, addr) -> addr.withNonce(0));
+        ports.values().removeIf(addr -> addr.withPort(0).isBlank());
+        return ports;
     }
 
     void countIn(TrafficCounters traffic, ThrottleLedger tenants) {

@@ -1,10 +1,13 @@
 package io.spirula.osd.heartbeat;
 
 import io.spirula.common.maps.OsdMapEntry;
+import io.spirula.common.message.osd.UnreachablePort;
 import io.spirula.common.pg.stats.OsdStat;
 import io.spirula.common.types.EntityAddrs;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -97,6 +100,21 @@ final class HeartbeatPeer {
     /** Returns whether a heartbeat reply is overdue on either network. */
     boolean isUnhealthy(long nowNanos) {
         return !outstanding.isEmpty() && nowNanos - outstanding.firstEntry().getValue().deadlineNanos > 0;
+    }
+
+    /** Returns the peer's heartbeat ports on which a reply was overdue at a given time and still is. */
+    List<UnreachablePort> silentPorts(int whoami, int osd, long atNanos) {
+        List<UnreachablePort> silent = new ArrayList<>();
+        if (isUnhealthy(atNanos)) {
+            long sent = outstanding.firstKey();
+            if (!front.isEmpty() && (lastFront == null || lastFront - sent < 0)) {
+                silent.add(new UnreachablePort(whoami, osd, UnreachablePort.Role.FRONT_HEARTBEAT, front.front()));
+            }
+            if (lastBack == null || lastBack - sent < 0) {
+                silent.add(new UnreachablePort(whoami, osd, UnreachablePort.Role.BACK_HEARTBEAT, back.front()));
+            }
+        }
+        return silent;
     }
 
     /** Returns whether the peer has answered on both networks and no answer is overdue. */

@@ -1,13 +1,16 @@
 package io.spirula.osd.heartbeat;
 
+import io.spirula.common.control.OsdSubtrees;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.crush.Bucket;
 import io.spirula.crush.CrushMap;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * picked by all others.
  */
 public final class HeartbeatPeerSelector {
+    private static final int WITNESSES = 5;
+
     private final OsdMap map;
     private final int whoami;
     private final NavigableSet<Integer> chosen = new TreeSet<>();
@@ -41,6 +46,22 @@ public final class HeartbeatPeerSelector {
         choice.otherSubtrees(settings.subtreeLevel(), Math.max(settings.minReporters(), settings.minPeers()));
         choice.fillUpTo(settings.minPeers());
         return Collections.unmodifiableNavigableSet(choice.chosen);
+    }
+
+    /**
+     * Returns the peers that an OSD asks to {@linkplain InboundReachability connect to it}: one in each of a few other
+     * subtrees. A peer in its own subtree says little about the network, and is taken only if there is no other.
+     */
+    public static List<Integer> witnesses(
+            OsdMap map, int whoami, NavigableSet<Integer> peers, HeartbeatSettings settings) {
+        List<Integer> inTurn = new ArrayList<>(peers.tailSet(whoami, false));
+        inTurn.addAll(peers.headSet(whoami, false));
+        Set<String> subtrees = new HashSet<>(Set.of(OsdSubtrees.nameOf(map, whoami, settings.subtreeLevel())));
+        List<Integer> others = inTurn.stream()
+                .filter(osd -> subtrees.add(OsdSubtrees.nameOf(map, osd, settings.subtreeLevel())))
+                .limit(Math.max(WITNESSES, settings.minReporters()))
+                .toList();
+        return others.isEmpty() ? inTurn.stream().limit(1).toList() : others;
     }
 
     private void add(int osd) {

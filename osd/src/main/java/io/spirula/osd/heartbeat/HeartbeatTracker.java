@@ -2,14 +2,17 @@ package io.spirula.osd.heartbeat;
 
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapEntry;
+import io.spirula.common.message.osd.UnreachablePort;
 import io.spirula.common.pg.stats.OsdStat;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
@@ -48,6 +51,24 @@ public final class HeartbeatTracker {
 
     public NavigableSet<Integer> watched() {
         return peers.navigableKeySet();
+    }
+
+    /** Returns the peers whose replies are not overdue. */
+    public NavigableSet<Integer> notOverdue(long nowNanos) {
+        NavigableSet<Integer> some = new TreeSet<>(peers.navigableKeySet());
+        some.removeIf(osd -> Objects.requireNonNull(peers.get(osd)).isUnhealthy(nowNanos));
+        return some;
+    }
+
+    /**
+     * Returns the peers' heartbeat ports that have been silent for twice the grace. By then, the monitors have marked a
+     * peer down that has failed for all OSDs.
+     */
+    public List<UnreachablePort> silentPorts(int whoami, long nowNanos) {
+        List<UnreachablePort> silent = new ArrayList<>();
+        long earlier = nowNanos - settings.get().grace().toNanos();
+        peers.forEach((osd, peer) -> silent.addAll(peer.silentPorts(whoami, osd, earlier)));
+        return silent;
     }
 
     /** Notes that a heartbeat is sent to every peer now. */

@@ -113,6 +113,11 @@ public final class AsyncMessenger implements Messenger {
     }
 
     @Override
+    public void probe(EntityAddr address, Consumer<Boolean> reached) {
+        transport.probe(address, reached);
+    }
+
+    @Override
     public void rebind(int nonce) {
         closeAll();
         addrs = new EntityAddrs(

@@ -5,6 +5,7 @@ import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityType;
+import java.util.function.Consumer;
 
 /**
  * Sends and receives messages at one address. A messenger belongs to one reactor: its methods must be called there, and
@@ -49,6 +50,13 @@ public interface Messenger {
      * lossy policy, a closed connection is never returned.
      */
     Connection connect(EntityType peerType, EntityAddrs addrs);
+
+    /**
+     * Finds out whether an address accepts TCP connections. Opens no session, and leaves existing ones alone.
+     *
+     * @param reached gets the answer later, at most after the {@linkplain MessengerOptions#handshakeTimeout timeout}
+     */
+    void probe(EntityAddr address, Consumer<Boolean> reached);
 
     /** Makes this messenger count its traffic in the given performance counters. Several messengers may share them. */
     default void countIn(TrafficCounters traffic) {}

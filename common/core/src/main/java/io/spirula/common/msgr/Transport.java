@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.types.EntityAddr;
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,15 @@ import org.jspecify.annotations.Nullable;
 public interface Transport {
     /** Opens a TCP connection to an address. The handler is called later, never during this call. */
     void connect(EntityAddr target, LinkHandler handler);
+
+    /**
+     * Opens a TCP connection to an address and closes it at once.
+     *
+     * @param reached is told whether the connection was established; later, never during this call
+     */
+    default void probe(EntityAddr target, Consumer<Boolean> reached) {
+        connect(target, new ProbeHandler(reached));
+    }
 
     /**
      * Listens on an address and returns it with the port in use.

@@ -31,8 +31,12 @@ import io.spirula.common.message.op.OsdOp;
 import io.spirula.common.message.op.OsdOpCode;
 import io.spirula.common.message.op.OsdOpReply;
 import io.spirula.common.message.op.RequestRedirect;
+import io.spirula.common.message.osd.OsdBeacon;
 import io.spirula.common.message.osd.OsdFull;
+import io.spirula.common.message.osd.OsdPing;
 import io.spirula.common.message.osd.OsdSpace;
+import io.spirula.common.message.osd.PortProbe;
+import io.spirula.common.message.osd.UnreachablePort;
 import io.spirula.common.message.pg.OsdEcSubOpRead;
 import io.spirula.common.message.pg.OsdEcSubOpReadReply;
 import io.spirula.common.message.pg.OsdForceRecovery;
@@ -136,6 +140,24 @@ final class SampleMessages {
                                 "OSD_DOWN",
                                 new HealthChecks.Check(
                                         HealthChecks.Severity.WARN, "1 osds down", List.of("osd.1 is down"), 1)))),
+                new OsdPing(
+                        FSID,
+                        7,
+                        OsdPing.Op.PING,
+                        Instant.EPOCH,
+                        5,
+                        Duration.ZERO,
+                        Duration.ZERO,
+                        null,
+                        3,
+                        new PortProbe(PortProbe.Kind.REQUEST, -9, ADDRS.list())),
+                new OsdBeacon(
+                        7,
+                        List.of(),
+                        5,
+                        Instant.EPOCH,
+                        300,
+                        List.of(new UnreachablePort(1, 2, UnreachablePort.Role.CLUSTER, ADDRS.front()))),
                 new OsdBackoff(PG, 3, OsdBackoff.Op.BLOCK, 9, OBJECT, ObjectId.MAX),
                 new OsdFull(3, 9, 0x10),
                 new OsdSpace(100, 5, 3, 2, 40, true),

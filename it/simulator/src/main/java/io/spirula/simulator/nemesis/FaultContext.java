@@ -70,6 +70,7 @@ public final class FaultContext {
     private boolean diskDamaged;
     private boolean outagesForbidden;
     private long undisturbedUntil;
+    private long lastHealedNanos;
 
     /**
      * Creates the context of a run's faults.
@@ -221,8 +222,14 @@ public final class FaultContext {
 
     private void heal(ActiveFault fault) {
         if (activeFaults.remove(fault)) {
+            lastHealedNanos = cluster.simulation().nowNanos();
             fault.healing.run();
         }
+    }
+
+    /** Returns the time at which a fault last ended. */
+    public long lastHealedNanos() {
+        return lastHealedNanos;
     }
 
     /**

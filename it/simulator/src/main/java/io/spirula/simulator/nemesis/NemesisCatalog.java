@@ -104,6 +104,9 @@ public final class NemesisCatalog {
             STALE_COPY,
             new Nemesis("torn-shard", DAMAGES_OBJECTS, 1, new StaleShardFault(true)));
 
+    /** A kind of fault that lasts for minutes. It is not in {@link #ALL}, so a run has it only if it is named. */
+    public static final Nemesis ONE_WAY = new Nemesis("one-way", TRANSIENT, 3, OneWayPartitionFault::inject);
+
     private NemesisCatalog() {}
 
     private static Nemesis ofStreams(String name, SimNetwork.StreamFault fault) {
@@ -122,7 +125,7 @@ public final class NemesisCatalog {
         }
         List<Nemesis> chosen = new ArrayList<>();
         for (String name : names.split(",", -1)) {
-            chosen.add(Stream.of(ALL, OF_SHARED_HOSTS, OF_ERASURE_CODES)
+            chosen.add(Stream.of(ALL, OF_SHARED_HOSTS, OF_ERASURE_CODES, List.of(ONE_WAY))
                     .flatMap(List::stream)
                     .filter(n -> n.name().equals(name))
                     .findFirst()

@@ -14,6 +14,7 @@ import io.spirula.simulator.SimHost;
 import io.spirula.simulator.SimOsd;
 import io.spirula.simulator.Simulation;
 import io.spirula.simulator.SimulationFailure;
+import io.spirula.simulator.check.ClientProgressChecker;
 import io.spirula.simulator.check.ClusterInvariants;
 import io.spirula.simulator.check.FinalStateChecker;
 import io.spirula.simulator.check.LinearizabilityChecker;
@@ -33,6 +34,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One run of the simulator: clients write and read a few objects at random while faults are injected.
@@ -50,6 +52,9 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
 
     /** The key that counts a run in which an object has left the fault model. */
     private static final String BEYOND_MODEL = "beyond-the-model";
+
+    /** The key that counts a run in which a client has waited so long that health had to say why. */
+    static final String LONG_WAIT = "long-wait";
 
     private static final Duration BOOT = Duration.ofMinutes(2);
     /**
@@ -86,6 +91,7 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
     private final List<AbandonedOp> orphans = new ArrayList<>();
     private final ArrayDeque<String> notes = new ArrayDeque<>();
     private final TreeMap<String, Integer> faults = new TreeMap<>();
+    private @Nullable ClientProgressChecker progress;
     private int lastOperation;
     private int answered;
     /**
@@ -182,6 +188,9 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
         if (!cluster.excused().isEmpty()) {
             faults.put(BEYOND_MODEL, 1);
         }
+        if (progress != null && progress.hasApplied()) {
+            faults.put(LONG_WAIT, 1);
+        }
         String counts = answered + " operations, " + cluster.osdMap().epoch() + " map epochs, faults " + faults;
         return new Summary(
                 simulation.traceHash(), simulation.executedEvents(), answered, faults, simulation.summary(counts));
@@ -216,6 +225,7 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
         if (plan.erasure && !plan.damagesReplicas()) {
             invariants.expectNoDamage();
         }
+        progress = new ClientProgressChecker(cluster);
         sessions.forEach(RandomOpClient::start);
         beginWatching(io);
         SplittableRandom choices = new SplittableRandom(simulation.seed() ^ 0x5a9c4);
@@ -444,6 +454,13 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
     }
 
     private void poll() {
+        if (progress != null) {
+            long oldest = sessions.stream()
+                    .mapToLong(RandomOpClient::waitingSinceNanos)
+                    .min()
+                    .orElseThrow();
+            progress.check(Math.max(oldest, context.lastHealedNanos()));
+        }
         adoptOrphans();
         if (context.hasDamagedReplicas() && cluster.isClean()) {
             context.allIsClean();

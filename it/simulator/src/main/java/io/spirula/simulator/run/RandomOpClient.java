@@ -60,6 +60,8 @@ final class RandomOpClient extends SimClient implements FaultContext.CrashableCl
     private final int number;
     private final SharedPoolState pool;
     private final Map<Integer, Integer> inFlight = new LinkedHashMap<>();
+    /** The simulation's time at which each operation in flight began, oldest first. */
+    private final Map<Integer, Long> begunAt = new LinkedHashMap<>();
     /** The timeout of each operation and connection attempt, or null if the client never times out. */
     private final @Nullable Duration timeout;
 
@@ -138,6 +140,13 @@ final class RandomOpClient extends SimClient implements FaultContext.CrashableCl
         return io != null && inFlight.isEmpty();
     }
 
+    /** Returns the time at which the oldest operation in flight began, or the present time if there is none. */
+    long waitingSinceNanos() {
+        return begunAt.isEmpty()
+                ? cluster.simulation().nowNanos()
+                : begunAt.values().iterator().next();
+    }
+
     @Override
     public void startBurst() {
         burst(MOST_IN_FLIGHT);
@@ -174,12 +183,14 @@ final class RandomOpClient extends SimClient implements FaultContext.CrashableCl
         IoCtx through = isBalanced ? connected().withReadPolicy(ReadPolicy.BALANCE) : connected();
         int id = pool.board.nextOperation();
         inFlight.put(id, object);
+        begunAt.put(id, cluster.simulation().nowNanos());
         LinearizabilityChecker history = pool.objects.get(object);
         history.begin(id, host + "/" + host.incarnation(), op);
         long begunNanos = host.nanoTime();
         cluster.simulation().whenDone(op.start(through.async(), Bytes.of("o" + object)), (result, error) -> {
             expectInTime(id, begunNanos);
             inFlight.remove(id);
+            begunAt.remove(id);
             if (error == null) {
                 history.end(id, result);
                 pool.board.answered(id);
@@ -200,6 +211,7 @@ final class RandomOpClient extends SimClient implements FaultContext.CrashableCl
             io = null;
             inFlight.forEach((id, object) -> pool.board.orphaned(id, pool.objects.get(object), process));
             inFlight.clear();
+            begunAt.clear();
         }
     }
 

@@ -79,6 +79,16 @@ class SimulatorTest {
         assertThat(run(first.seed, first.settings)).isEqualTo(first.summary);
     }
 
+    /** Runs seeds until a client has waited so long that health had to say why. */
+    @Test
+    @Tag(Tier.CI)
+    void healthExplainsWhyClientsWaitDuringOneWayPartitions() {
+        RunSettings settings = settings("--nemeses one-way --faults 2 --snapshots 0 --watchers 0 --events 0");
+        assertThat(LongStream.range(4, 4 + SEARCHED_SEEDS)
+                        .anyMatch(seed -> run(seed, settings).faults().containsKey(ClusterRun.LONG_WAIT)))
+                .isTrue();
+    }
+
     /** Uses small clusters, in which power failures once caused a loss of data. */
     @Test
     @Tag(Tier.CI)

@@ -17,6 +17,7 @@ import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityType;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +72,11 @@ public final class NettyMessenger implements Messenger {
     @Override
     public void bind(EntityAddr address, EntityAddr announced) {
         messenger.bind(address, announced);
+    }
+
+    @Override
+    public void probe(EntityAddr address, Consumer<Boolean> reached) {
+        messenger.probe(address, reached);
     }
 
     @Override

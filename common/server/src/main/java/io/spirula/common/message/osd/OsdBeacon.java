@@ -11,15 +11,24 @@ import java.util.List;
 /**
  * An OSD's periodic message to the monitors that it is alive, with the oldest map that its placement groups need. Ceph:
  * MOSDBeacon.
+ *
+ * @param unreachable the sender's ports that its peers cannot reach, and theirs that it cannot reach. An OSD that has
+ *     any sends beacons more often, and also while it is down.
  */
 public record OsdBeacon(
-        long version, List<PgId> pgs, int minLastEpochClean, Instant lastPurgedSnapsScrub, int reportIntervalSeconds)
+        long version,
+        List<PgId> pgs,
+        int minLastEpochClean,
+        Instant lastPurgedSnapsScrub,
+        int reportIntervalSeconds,
+        List<UnreachablePort> unreachable)
         implements Message {
     public static final MessageType<OsdBeacon> TYPE =
-            new MessageType<>(79, "MOSDBeacon", 3, 1, OsdBeacon::encode, OsdBeacon::decode);
+            new MessageType<>(79, "MOSDBeacon", 4, 1, OsdBeacon::encode, OsdBeacon::decode);
 
     public OsdBeacon {
         pgs = List.copyOf(pgs);
+        unreachable = List.copyOf(unreachable);
     }
 
     private void encode(Payload.PayloadEncoder out) {
@@ -28,6 +37,11 @@ public record OsdBeacon(
                 .u32(minLastEpochClean)
                 .time(lastPurgedSnapsScrub)
                 .u32(reportIntervalSeconds);
+        if (unreachable.isEmpty()) {
+            out.version(3, 1); // Ceph's encoding
+        } else {
+            out.list(unreachable, UnreachablePort::encode);
+        }
     }
 
     private static OsdBeacon decode(Payload.PayloadDecoder in) {
@@ -36,6 +50,7 @@ public record OsdBeacon(
                 in.list(d -> d.get(PgId.CODEC)),
                 in.i32(),
                 in.version() >= 2 ? in.time() : Instant.EPOCH,
-                in.version() >= 3 ? in.i32() : 0);
+                in.version() >= 3 ? in.i32() : 0,
+                in.version() >= 4 ? in.list(UnreachablePort::decode) : List.of());
     }
 }

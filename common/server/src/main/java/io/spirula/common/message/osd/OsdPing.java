@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param monotonicSendStamp the sender's monotonic clock now
  * @param deltaUpperBound the sender's bound on the difference between the two clocks; null if unknown
  * @param padding zeros at the end, to find out whether large frames pass
+ * @param probe a request to connect to the sender's ports, or the answer to one; null if there is none
  */
 public record OsdPing(
         Uuid fsid,
@@ -28,7 +29,8 @@ public record OsdPing(
         Duration monotonicPingStamp,
         Duration monotonicSendStamp,
         @Nullable Duration deltaUpperBound,
-        int padding)
+        int padding,
+        @Nullable PortProbe probe)
         implements Message {
     /** The kind of a heartbeat message: a ping, its reply, or a notification. */
     public enum Op {
@@ -59,7 +61,7 @@ public record OsdPing(
     private static final int SIZE_BEFORE_PADDING = 16 + 4 + 1 + 8;
 
     public static final MessageType<OsdPing> TYPE =
-            new MessageType<>(70, "MOSDPing", 5, 4, OsdPing::encode, OsdPing::decode);
+            new MessageType<>(70, "MOSDPing", 6, 4, OsdPing::encode, OsdPing::decode);
 
     /** The heartbeat padding in bytes that upstream Ceph's OSDs use by default. */
     public static final int DEFAULT_PADDING = MIN_SIZE - SIZE_BEFORE_PADDING;
@@ -78,6 +80,11 @@ public record OsdPing(
             signedSpan(deltaUpperBound, out);
         }
         out.zeros(padding);
+        if (probe == null) {
+            out.version(5, 4); // Ceph's encoding
+        } else {
+            probe.encode(out);
+        }
     }
 
     private static OsdPing decode(Payload.PayloadDecoder in) {
@@ -91,7 +98,8 @@ public record OsdPing(
         Duration send = signedSpan(in);
         Duration delta = in.bool() ? signedSpan(in) : null;
         in.skip(padding);
-        return new OsdPing(fsid, epoch, op, stamp, upFrom, ping, send, delta, padding);
+        PortProbe probe = in.version() >= 6 ? PortProbe.decode(in) : null;
+        return new OsdPing(fsid, epoch, op, stamp, upFrom, ping, send, delta, padding, probe);
     }
 
     /**
