@@ -33,6 +33,7 @@ record Deployment(
     private static final String KEY = "spirula/host/";
     private static final String UNFINISHED = "spirula/upgrading/";
     private static final String DOWNGRADE_LIMIT = "spirula/downgrade-limit";
+    private static final Duration OSD_START = Duration.ofMinutes(5);
     private static final long REPORT_SECONDS = 15;
 
     Deployment(ClusterCommandClient cluster, Function<String, Host> hosts, PrintStream out, Runnable pause) {
@@ -137,15 +138,41 @@ record Deployment(
         return hosts.apply(address);
     }
 
-    /** Returns a host if it answers under its name. Another machine may have got the address of a lost one. */
+    /** Returns a host of the inventory that is ready for daemons, which it is not after a reinstallation. */
+    Host member(String name) {
+        Host host = host(name);
+        if (!answersAs(host, name)) {
+            throw new DeployException(name + " does not answer ssh under this name at " + inventory().get(name)
+                    + ". If it has a new address, run 'spirula set-address " + name + " ADDRESS'");
+        }
+        if (!isConfigured(host)) {
+            throw new DeployException(name + " does not have this cluster's /etc/ceph/ceph.conf: run 'spirula add-host "
+                    + inventory().get(name) + "' first");
+        }
+        return host;
+    }
+
+    /** Returns a host of the inventory if it answers under its name. */
     @Nullable
     Host reachable(String name) {
         String address = inventory().get(name);
         Host host = address == null ? null : hosts.apply(address);
-        return host != null
-                        && host.run(HostScript.PRINT_NAME.with()).out().strip().equals(name)
-                ? host
-                : null;
+        return host != null && answersAs(host, name) ? host : null;
+    }
+
+    /** Another machine may have got the address of a lost one. */
+    static boolean answersAs(Host host, String name) {
+        return host.run(HostScript.PRINT_NAME.with()).out().strip().equals(name);
+    }
+
+    /** Returns the fsid in a host's ceph.conf, or an empty string. */
+    static String fsidOf(Host host) {
+        return host.run(HostScript.PRINT_FSID.with()).out();
+    }
+
+    /** Returns whether a host has a ceph.conf of this cluster. */
+    boolean isConfigured(Host host) {
+        return fsidOf(host).equals(cluster.run("mon dump").path("fsid").asText());
     }
 
     /** Prints the progress line of a step that changes something. The title is an imperative, such as "stop osd.3". */
@@ -180,11 +207,16 @@ record Deployment(
 
     /** Writes the monitors' current addresses to the ceph.conf of all hosts that answer. */
     void refreshConfigurations() {
+        refreshConfigurations(inventory());
+    }
+
+    /** Writes the monitors' current addresses to the ceph.conf of the hosts at these addresses, by name. */
+    void refreshConfigurations(Map<String, String> addresses) {
         if (isDryRun) {
             step("all hosts", "write the monitors' addresses to /etc/ceph/ceph.conf");
         }
         String conf = minimalConf();
-        inventory().forEach((name, address) -> {
+        addresses.forEach((name, address) -> {
             Host.ScriptResult result = hosts.apply(address).run(HostScript.WRITE_CONF.with(conf));
             if (!result.isOk()) {
                 out.println(name + ": the new monitor addresses are not in its /etc/ceph/ceph.conf: " + result.error());
@@ -256,6 +288,22 @@ record Deployment(
         });
     }
 
+    int osdMapEpoch() {
+        return cluster.run("osd dump").path("epoch").asInt();
+    }
+
+    /** Waits until OSDs have booted after an epoch. The map may still show an earlier process as up. */
+    void awaitStart(List<String> ids, int epoch) {
+        if (!ids.isEmpty()) {
+            await("osd." + String.join(", osd.", ids) + (ids.size() == 1 ? " is up" : " are up"), OSD_START, () -> osdEntries()
+                    .filter(osd -> ids.contains(osd.path("osd").asText()))
+                    .filter(osd -> !isUp(osd) || osd.path("up_from").asInt() <= epoch)
+                    .map(osd -> "see 'journalctl -u ceph-osd@" + osd.path("osd").asText() + "' if this lasts")
+                    .findFirst()
+                    .orElse(null));
+        }
+    }
+
     /** Returns the entries of all OSDs in the OSD map. */
     Stream<JsonNode> osdEntries() {
         return cluster.run("osd dump").path("osds").valueStream();
@@ -315,7 +363,11 @@ record Deployment(
 
     /** Returns whether a host has been given a metadata server. */
     boolean hasMds(String host) {
-        return cluster.run("auth ls").findValuesAsText("entity").contains("mds." + mdsName(host));
+        return hasKey("mds." + mdsName(host));
+    }
+
+    boolean hasKey(String entity) {
+        return cluster.run("auth ls").findValuesAsText("entity").contains(entity);
     }
 
     /** Returns the names of the monitors in the quorum. */

@@ -32,14 +32,28 @@ record EncryptedDisks(Deployment deployment, Host host, String name) {
     OsdLayout open(OsdLayout layout) {
         String shared = layout.database();
         Volume data = probe(layout.data(), layout.isRaw() ? "block" : "osd", Objects.requireNonNullElse(shared, ""));
-        String database = shared == null ? null : MOUNTS + open(probe(shared, "db", ""));
-        String volume = open(data);
-        return new OsdLayout(
-                layout.isRaw() ? "/dev/mapper/spirula-" + volume : MOUNTS + volume + "/data", layout.isRaw(), database);
+        String database = shared == null ? null : open(probe(shared, "db", ""));
+        return new OsdLayout(open(data), layout.isRaw(), database);
     }
 
-    /** Returns the volume's name. Its key is in the monitors before anything is encrypted with it. */
+    /**
+     * Unlocks a complete volume, and returns the path of its contents.
+     *
+     * @param kind osd, block or db
+     */
+    String unlock(String disk, String kind, Uuid uuid) {
+        if (storedKey(deployment, uuid).isEmpty()) {
+            throw new DeployException(disk + " is encrypted with a key that the monitors do not have");
+        }
+        return open(new Volume(disk, kind, uuid), "unlock ");
+    }
+
     private String open(Volume volume) {
+        return open(volume, "encrypt and unlock ");
+    }
+
+    /** Returns the path of the volume's contents. Its key is in the monitors before anything is encrypted with it. */
+    private String open(Volume volume, String verb) {
         String key = storedKey(deployment, volume.uuid).orElseGet(() -> createKey(volume.uuid));
         EntityName lockbox = OsdSecretStore.lockbox(volume.uuid);
         String secret = deployment.cluster().getOrCreateKey(lockbox, OsdSecretStore.lockboxCaps(volume.uuid));
@@ -47,9 +61,14 @@ record EncryptedDisks(Deployment deployment, Host host, String name) {
         deployment.run(
                 host,
                 name,
-                "encrypt and unlock " + volume.disk,
+                verb + volume.disk,
                 HostScript.OPEN_VOLUME.with(volume.disk, volume.kind, volume.uuid.toString(), key, keyring));
-        return volume.kind + "-" + volume.uuid;
+        String mapped = volume.kind + "-" + volume.uuid;
+        return switch (volume.kind) {
+            case "block" -> "/dev/mapper/spirula-" + mapped;
+            case "osd" -> MOUNTS + mapped + "/data";
+            default -> MOUNTS + mapped;
+        };
     }
 
     private Volume probe(String disk, String kind, String other) {

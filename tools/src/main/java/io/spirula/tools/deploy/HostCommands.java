@@ -13,6 +13,7 @@ import java.net.UnknownHostException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -44,7 +45,7 @@ record HostCommands(Deployment deployment, String wrappingKey) {
 
     /** Creates a cluster with one monitor, on this host. Completes an interrupted run. */
     void bootstrap(Host local, String address) {
-        String name = probe(local, address);
+        String name = HostIdentity.probe(local, address).name();
         deployment.run(
                 local,
                 name,
@@ -96,48 +97,22 @@ record HostCommands(Deployment deployment, String wrappingKey) {
     }
 
     /**
-     * Connects to a host, checks that it can run daemons, and returns its short host name.
-     *
-     * @throws DeployException if the host is unreachable, or its name or the address is unusable for daemons
-     */
-    private String probe(Host host, String address) {
-        Host.ScriptResult result = host.run(HostScript.PROBE_HOST.with());
-        if (result.isUnreachable()) {
-            throw new DeployException("root@" + address + " does not answer ssh: " + result.error()
-                    + "\nAdd this host's key to /root/.ssh/authorized_keys there, and connect once with ssh.");
-        }
-        if (!result.isOk()) {
-            throw new DeployException(address + ": " + result.error());
-        }
-        List<String> words = List.of(result.out().split("\\s+"));
-        String name = words.getFirst();
-        if (name.equals("localhost") || !name.matches("[A-Za-z0-9][A-Za-z0-9_-]*")) {
-            throw new DeployException(address + " has the name '" + name
-                    + "': give it a name of its own with 'hostnamectl set-hostname NAME'");
-        }
-        List<String> own = words.subList(1, words.size());
-        InetAddress wanted = InetAddress.ofLiteral(address);
-        if (!own.isEmpty()
-                && !wanted.isLoopbackAddress()
-                && own.stream().map(InetAddress::ofLiteral).noneMatch(wanted::equals)) {
-            throw new DeployException(name + " does not have the address " + address
-                    + ", so daemons can't listen there: give one of " + String.join(", ", own));
-        }
-        return name;
-    }
-
-    /**
-     * Adds a host. The first three hosts get a monitor.
+     * Adds a host, or follows a known one to its new address. The first three hosts get a monitor.
      *
      * @param wantsMonitor whether the host gets a monitor in any case
      */
     void add(String address, boolean wantsMonitor) {
         Host host = deployment.hosts().apply(address);
-        String name = probe(host, address);
+        HostIdentity identity = HostIdentity.probe(host, address);
+        String name = identity.name();
         String known = deployment.inventory().get(name);
-        if (known != null && !known.equals(address)) {
-            throw new DeployException("there is a host " + name + " already, at " + known
-                    + ": give the new host another name with hostnamectl, or remove the old one");
+        if (known != null && !ClusterComparison.isSame(known, address)) {
+            if (!deployment.isConfigured(host) || !identity.has(known) && deployment.reachable(name) != null) {
+                throw new DeployException("there is a host " + name + " already, at " + known
+                        + ": give the new host another name with hostnamectl. If it is the same host, run"
+                        + " 'spirula set-address " + name + " " + address + "' first");
+            }
+            new AddressChange(deployment, false, List.of()).run(Map.of(name, address));
         }
         new VersionRules(deployment).admitHost(name, host);
         deployment.run(host, name, "write /etc/ceph/ceph.conf", HostScript.WRITE_CONF.with(deployment.minimalConf()));
@@ -218,6 +193,7 @@ record HostCommands(Deployment deployment, String wrappingKey) {
                     .out()
                     .println(name + " does not answer under this name. Erase its disks before it is used again.");
         }
+        new GatewayCommands(deployment).removeWithHost(host, name);
         if (deployment.hasMds(name)) {
             removeMds(host, name);
         }
@@ -238,6 +214,7 @@ record HostCommands(Deployment deployment, String wrappingKey) {
         if (host != null) {
             deployment.run(host, name, "delete the administrator's key", HostScript.REMOVE_ADMIN_KEYRING.with());
         }
+        replaceMonitorOf(name);
         if (address != null) {
             deployment.forget(name);
         }
@@ -248,5 +225,27 @@ record HostCommands(Deployment deployment, String wrappingKey) {
                         + " it knew all keys: unless you trust its next owner, replace them with"
                         + " 'ceph auth rotate', first those of client.admin and 'mon.'."
                         + " See 'Removing a host' in docs/operate/operations.md.");
+    }
+
+    /**
+     * Gives monitors to other hosts until there are three again. The successor of a lost host got none, because the
+     * lost one was still counted.
+     */
+    private void replaceMonitorOf(String removed) {
+        List<String> monitors = new ArrayList<>(deployment.monitors());
+        monitors.remove(removed); // A dry run has left it in the map.
+        deployment.inventory().forEach((name, address) -> {
+            if (monitors.size() < ClusterComparison.MONITORS
+                    && !name.equals(removed)
+                    && !monitors.contains(name)
+                    && deployment.reachable(name) instanceof Host host) {
+                monitors.add(name);
+                try {
+                    addMonitor(host, name, address);
+                } catch (DeployException e) { // The removal goes on, and the closing comparison names the remedy.
+                    deployment.out().println("warning: " + name + " has no monitor yet: " + e.getMessage());
+                }
+            }
+        });
     }
 }

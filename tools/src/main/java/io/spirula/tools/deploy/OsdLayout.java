@@ -47,7 +47,7 @@ record OsdLayout(String data, boolean isRaw, @Nullable String database) {
                 data, isRaw ? "yes" : "", requireNonNullElse(database, ""), id, uuid, keyring.strip());
     }
 
-    private static void check(String path) {
+    static void check(String path) {
         if (!path.matches("/[^'\"\\\\%\\s]+")) { // These characters have a meaning in a unit file.
             throw new DeployException(path + " is not an absolute path without spaces, quotes and percent signs");
         }

@@ -40,6 +40,8 @@ final class RadosCommandClient implements ClusterCommandClient, AutoCloseable {
             "osd ok-to-replace",
             "osd safe-to-destroy",
             "pg dump",
+            "rgw gateway ls",
+            "rgw gateway rm",
             "service dump",
             "service status",
             "what-if");
@@ -64,7 +66,8 @@ final class RadosCommandClient implements ClusterCommandClient, AutoCloseable {
                     : connected().monCommand(json);
         } catch (RadosException e) {
             close();
-            throw new DeployException("no monitor answers '" + prefix + "': " + e.getMessage());
+            String message = "no monitor answers '" + prefix + "': " + e.getMessage();
+            throw e instanceof RadosException.TimedOut ? new DeployException.NoQuorum(message) : new DeployException(message);
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException(e);
         }

@@ -121,12 +121,68 @@ public final class Spirula {
                     @Nullable
                     String wrappingKey,
             @Mixin ClusterOptions.ForChange options) {
-        String key = wrappingKey != null
-                ? wrappingKey
-                : local.run(HostScript.PROBE_WRAPPING_KEY.with()).out();
+        String key = wrappingKey != null ? wrappingKey : localWrappingKey();
         change(
                 options,
                 deployment -> new HostCommands(deployment, key).add(HostCommands.numeric(address), wantsMonitor));
+    }
+
+    private String localWrappingKey() {
+        return local.run(HostScript.PROBE_WRAPPING_KEY.with()).out();
+    }
+
+    @Command(
+            name = "set-address",
+            description = "Follow hosts to their new addresses. If many have changed at once, name them all.",
+            footer = "spirula set-address host2 10.0.1.2")
+    void setAddress(
+            @Parameters(arity = "2..*", paramLabel = "HOST ADDRESS", hideParamSyntax = true, description = "A host's name, and the address that it has now. Further pairs may follow.") List<String> words,
+            @Option(names = "--interrupt-clients", description = "Proceed even if clients have to wait for a host.")
+                    boolean interruptsClients,
+            @Mixin ClusterOptions.ForChange options) {
+        Map<String, String> addresses = AddressChange.parse(words);
+        boolean usesOwnConf = options.conf(System.getenv()).equals(ClusterOptions.HOST_CONF);
+        change(options, deployment -> new AddressChange(deployment, interruptsClients, usesOwnConf ? List.of(local) : List.of()).run(addresses));
+    }
+
+    @Command(
+            description = "Start the OSDs on a host's disks, after a reinstallation or a move. Nothing is erased.",
+            footer = "spirula activate host2")
+    void activate(
+            @Parameters(index = "0", paramLabel = "HOST", description = "The host's name.") String host,
+            @Parameters(index = "1..*", arity = "0..*", paramLabel = "DEVICE|DIR", description = "The disks or directories (default: all disks, and directories in /srv and /mnt).")
+                    @Nullable List<String> paths,
+            @Mixin ClusterOptions.ForChange options) {
+        List<String> named = Objects.requireNonNullElse(paths, List.of());
+        named.forEach(OsdLayout::check);
+        change(options, deployment -> new OsdActivation(deployment, host, named).run());
+    }
+
+    @Command(
+            name = "add-gateway",
+            description = "Start an S3 gateway, or change its port or certificate.",
+            footer = "spirula add-gateway host2 --ssl-certificate /etc/ceph/s3.pem")
+    void addGateway(
+            @Parameters(paramLabel = "HOST", description = "The host's name.") String host,
+            @Option(names = "--port", paramLabel = "PORT", description = "The port (default: 7480, or 443 with TLS).")
+                    @Nullable Integer port,
+            @Option(names = "--ssl-certificate", paramLabel = "FILE", description = "Serve TLS with this PEM file of the host.")
+                    @Nullable String certificate,
+            @Option(names = "--ssl-private-key", paramLabel = "FILE", description = "The certificate's key, if it is in another file.")
+                    @Nullable String privateKey,
+            @Mixin ClusterOptions.ForChange options) {
+        var frontend = new GatewayCommands.Frontend(port, certificate, privateKey);
+        change(options, deployment -> new GatewayCommands(deployment).add(host, frontend));
+    }
+
+    @Command(
+            name = "remove-gateway",
+            description = "Stop a host's S3 gateway for good. Buckets and users stay.",
+            footer = "spirula remove-gateway host2")
+    void removeGateway(
+            @Parameters(paramLabel = "HOST", description = "The host's name.") String host,
+            @Mixin ClusterOptions.ForChange options) {
+        change(options, deployment -> new GatewayCommands(deployment).remove(host));
     }
 
     @Command(
@@ -204,7 +260,7 @@ public final class Spirula {
     void removeHost(
             @Parameters(paramLabel = "HOST", description = "The host's name.") String host,
             @Mixin ClusterOptions.ForChange options) {
-        change(options, deployment -> new HostCommands(deployment).remove(host));
+        change(options, deployment -> new HostCommands(deployment, localWrappingKey()).remove(host));
     }
 
     @Command(description = "Show the hosts, their daemons and the cluster's health.", footer = "spirula status")

@@ -55,18 +55,24 @@ configured_wrapping_key() {
     END { print ("[mon]" in value) ? value["[mon]"] : value["[global]"] }' /etc/ceph/ceph.conf 2> /dev/null || true
 }
 
-# create_encrypted_monitor NAME ADDRESS KEYRING WRAPPING-KEY: creates a store, and gives the key to the monitor's unit.
-# The keyring and the credentials are only in memory meanwhile.
-create_encrypted_monitor() (
+# load_credentials WRAPPING-KEY: gives commands the credentials that a monitor's unit would get. Sets credentials to
+# their names, and secrets to their directory, which is in memory and is deleted when the calling subshell ends.
+load_credentials() {
   secrets=$(mktemp -d -p /dev/shm)
   trap 'rm -rf "$secrets"' EXIT
-  credentials=$(echo "$4" | tr , '\n' | sed -n 's/^ *credential://p')
+  credentials=$(echo "$1" | tr , '\n' | sed -n 's/^ *credential://p')
   for credential in $credentials; do
     systemd-creds decrypt "/etc/credstore.encrypted/$credential" "$secrets/$credential"
   done
+  export CREDENTIALS_DIRECTORY="$secrets"
+}
+
+# create_encrypted_monitor NAME ADDRESS KEYRING WRAPPING-KEY: creates a store, and gives the key to the monitor's unit.
+# The keyring and the credentials are only in memory meanwhile.
+create_encrypted_monitor() (
+  load_credentials "$4"
   printf '%s\n' "$3" > "$secrets/initial.keyring"
   chown -R ceph:ceph "$secrets"
-  export CREDENTIALS_DIRECTORY="$secrets"
   as_ceph ceph-mon -i "$1" --mkfs --public-addr "$2" --keyring "$secrets/initial.keyring" --log-file /dev/null \
     --wrapping-key "$4"
   if [ -n "$credentials" ]; then
@@ -132,4 +138,24 @@ add_to_fstab() {
 # db_root DEVICE|DIRECTORY: prints the directory that holds the OSDs' databases, which is the mount point of a device.
 db_root() {
   if [ -b "$1" ]; then echo "/var/lib/ceph/db/$(fs_uuid "$1")"; else readlink -m "$1"; fi
+}
+
+# offline_monitor NAME OPTION [MAP]: runs --extract-monmap or --inject-monmap on a stopped monitor's store, and prints
+# the map. Maps are in Base64. The store's wrapping key may be a credential that only the monitor's unit gets.
+offline_monitor() (
+  unset SPIRULA_WRAPPING_KEY
+  load_credentials "$(configured_wrapping_key)"
+  printf %s "${3-}" | base64 --decode > "$secrets/monitor.map"
+  chown -R ceph:ceph "$secrets"
+  as_ceph ceph-mon -i "$1" "$2" "$secrets/monitor.map" --log-file /dev/null >&2
+  as_ceph base64 "$secrets/monitor.map"
+)
+
+# gateway_user NAME: prints the user of a gateway. Those of release 0.1 run as ceph.
+gateway_user() {
+  if [ -e "/etc/systemd/system/ceph-radosgw@$1.service.d/00-shared-user.conf" ] || ! id ceph-rgw > /dev/null 2>&1; then
+    echo ceph
+  else
+    echo ceph-rgw
+  fi
 }

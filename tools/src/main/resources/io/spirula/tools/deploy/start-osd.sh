@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Creates an OSD's store on the disks or directories of prepare-osd.sh, unless it is complete, and starts the OSD.
-# Arguments: those of prepare-osd.sh, then the OSD's id, its uuid, and the text of its keyring.
+# Arguments: those of prepare-osd.sh, then the OSD's id, its uuid, and the text of its keyring. Without a keyring,
+# only a complete store is started.
 set -e
 . ./functions.sh
 path=$1 raw=$2 db=$3 id=$4 uuid=$5 keyring=$6
@@ -39,6 +40,17 @@ else
   ln -sfn "$(readlink -f "$path")" "$directory"
 fi
 
+if [ -z "$keyring" ]; then
+  [ -e "$directory/done" ] || fail "osd.$id has no complete store. If 'spirula add-osd' was interrupted, repeat that"
+  if [ -L "$directory/block.db" ] && ! [ -e "$directory/block.db" ]; then
+    fail "the database of osd.$id, $(readlink "$directory/block.db"), is not on this host: move its disk here too"
+  fi
+  # The user ceph may have had another id on the former system. The owner of 'done' changes last.
+  if [ "$(stat -c %u "$directory/done")" != "$(id -u ceph)" ]; then
+    find "$directory/" ${db:+"$db_directory/db"} ! -path "$directory/done" -exec chown -h ceph:ceph {} +
+    chown -h ceph:ceph "$directory/done"
+  fi
+fi
 if ! [ -e "$directory/done" ]; then
   rm -rf "$directory/store" "$directory/block" "$directory/block.db"
   chown ceph:ceph "$directory/"
@@ -89,4 +101,5 @@ done
 systemctl daemon-reload
 systemctl reset-failed "ceph-osd@$id" 2> /dev/null || true # systemd does not start a unit that has failed too often.
 rm -f "/run/ceph/ceph-osd@$id.failures" # The failures of a replaced disk must not delay the new one.
+[ -n "$keyring" ] || systemctl stop "ceph-osd@$id" # It may be waiting after its failures.
 systemctl enable --now "ceph-osd@$id"

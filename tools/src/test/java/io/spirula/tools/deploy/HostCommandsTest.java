@@ -21,6 +21,21 @@ class HostCommandsTest {
                 .contains("h3: delete the monitor's store", "h3: delete the administrator's key", "ceph auth rotate");
     }
 
+    @Test
+    void theSuccessorOfALostHostGetsItsMonitor() {
+        ScriptedHosts hosts = new ScriptedHosts();
+        hosts.names.remove("10.0.0.3");
+        for (int host = 4; host <= 5; host++) {
+            hosts.names.put("10.0.0." + host, "h" + host);
+            new HostCommands(hosts.deployment).add("10.0.0." + host, false);
+        }
+        hosts.fake.atPause = () -> hosts.monitors("h1=10.0.0.1", "h2=10.0.0.2", "h4=10.0.0.4");
+
+        new HostCommands(hosts.deployment).remove("h3");
+
+        assertThat(hosts.changes).filteredOn(line -> line.contains("START_MONITOR")).singleElement().asString().startsWith("h4 ");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "localhost 10.0.0.4, give it a name of its own",

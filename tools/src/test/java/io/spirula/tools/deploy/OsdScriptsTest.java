@@ -109,6 +109,35 @@ class OsdScriptsTest {
         assertThat(Files.readAllLines(root.resolve("fstab"))).hasSize(2).allMatch(line -> line.startsWith("UUID="));
     }
 
+    @Test
+    void aReinstalledHostFindsItsDisksAndStartsThemEvenIfTheUserHasAnotherId() {
+        String fast = disk();
+        List<OsdLayout> layouts = List.of(new OsdLayout(disk(), true, fast), new OsdLayout(disk(), false, fast));
+        List<String> uuids = List.of(add(0, layouts.get(0)), add(1, layouts.get(1)));
+        ok("cd /var/lib/ceph; touch osd/ceph-0/store/data osd/ceph-1/store/data; chown -R 777 db/*/*/* osd/ceph-1");
+        ok("umount %s %s; rm -r /var/lib/ceph/*/* /etc/systemd /dev/disk/by-partuuid/*; : > /etc/fstab"
+                .formatted(fast, disks.getLast()));
+
+        assertThat(ok(HostScript.FIND_OSDS.with(disks.toArray(String[]::new))).lines())
+                .contains(
+                        "block " + uuids.get(0) + " " + disks.get(1),
+                        "osd " + uuids.get(1) + " " + disks.get(2),
+                        "db " + uuids.get(0) + " " + fast,
+                        "db " + uuids.get(1) + " " + fast);
+        assertThat(run(new OsdLayout(disks.get(2), false, null).startScript("1", uuids.get(1), "")).error())
+                .contains("the database of osd.1");
+        for (int id = 0; id < 2; id++) {
+            ok(layouts.get(id).prepareScript());
+            ok(layouts.get(id).startScript(Integer.toString(id), uuids.get(id), ""));
+            assertThat(ok("cd /var/lib/ceph/osd/ceph-%d; stat -c %%U store/data block.db/made | uniq".formatted(id)))
+                    .isEqualTo("ceph");
+        }
+
+        ok("rm /var/lib/ceph/osd/ceph-1/done");
+        assertThat(run(layouts.get(1).startScript("1", uuids.get(1), "")).error()).contains("no complete store");
+        assertThat(root.resolve("ceph/osd/ceph-1/store/data")).exists();
+    }
+
     private Path settings(int id) {
         return root.resolve("systemd/system/ceph-osd@" + id + ".service.d/devices.conf");
     }
