@@ -1,13 +1,13 @@
 package io.spirula.tools.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.spirula.common.types.IpNetwork;
 import java.net.InetAddress;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.ArrayList;
 import java.util.Comparator;
-import com.fasterxml.jackson.databind.node.MissingNode;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -88,7 +88,9 @@ record AddressChange(Deployment deployment, boolean interruptsClients, List<Host
     private void check(HostIdentity host) {
         String name = host.name();
         String former = deployment.inventory().getOrDefault(name, host.address());
-        if (!ClusterComparison.isSame(former, host.address()) && !host.has(former) && deployment.reachable(name) != null) {
+        if (!ClusterComparison.isSame(former, host.address())
+                && !host.has(former)
+                && deployment.reachable(name) != null) {
             throw new DeployException("another machine with the name " + name + " still answers at " + former);
         }
         if (!Deployment.fsidOf(host.host()).isEmpty() && !deployment.isConfigured(host.host())) {
@@ -124,7 +126,8 @@ record AddressChange(Deployment deployment, boolean interruptsClients, List<Host
                     && (name.startsWith("public") ? Stream.of(host.address()) : host.addresses().stream())
                             .noneMatch(address -> contains(networks, address))) {
                 throw new DeployException(host.name() + " at " + host.address() + " is outside of " + name + ", "
-                        + networks + ": add its network with 'ceph config set " + option.path("section").asText() + " "
+                        + networks + ": add its network with 'ceph config set "
+                        + option.path("section").asText() + " "
                         + name + " " + networks + ",NETWORK', and run this command again");
             }
         }
@@ -177,7 +180,9 @@ record AddressChange(Deployment deployment, boolean interruptsClients, List<Host
 
     private Stream<JsonNode> osds(String name) {
         List<String> ids = deployment.osdsOf(name);
-        return deployment.osdEntries().filter(osd -> ids.contains(osd.path("osd").asText()));
+        return deployment
+                .osdEntries()
+                .filter(osd -> ids.contains(osd.path("osd").asText()));
     }
 
     private List<String> servingOsds(HostIdentity host) {
@@ -195,7 +200,8 @@ record AddressChange(Deployment deployment, boolean interruptsClients, List<Host
         return isListedElsewhere(host)
                 || osds(host.name())
                         .filter(osd -> Deployment.isUp(osd) || osd.path("in").asInt() == 1)
-                        .anyMatch(osd -> !Deployment.isUp(osd) || !ClusterComparison.isSame(ClusterComparison.ipOf(osd), host.address()));
+                        .anyMatch(osd -> !Deployment.isUp(osd)
+                                || !ClusterComparison.isSame(ClusterComparison.ipOf(osd), host.address()));
     }
 
     private void refreshConfigurations(Map<String, HostIdentity> moved) {
@@ -213,15 +219,18 @@ record AddressChange(Deployment deployment, boolean interruptsClients, List<Host
         refreshConfigurations(moved);
         Map<String, String> inventory = deployment.inventory();
         List<HostIdentity> hosts = new ArrayList<>();
-        if (moved.keySet().containsAll(deployment.monitors()) && moved.values().stream().anyMatch(this::isListedElsewhere)) {
+        if (moved.keySet().containsAll(deployment.monitors())
+                && moved.values().stream().anyMatch(this::isListedElsewhere)) {
             // The daemons of the other hosts may know none of the monitors' addresses.
             inventory.forEach((name, address) -> {
                 if (!moved.containsKey(name)) {
                     try {
                         hosts.add(identify(name, address));
                     } catch (DeployException e) {
-                        deployment.out().println("warning: " + name + " does not answer at " + address
-                                + ": run 'spirula set-address " + name + " ADDRESS' when it is back");
+                        deployment
+                                .out()
+                                .println("warning: " + name + " does not answer at " + address
+                                        + ": run 'spirula set-address " + name + " ADDRESS' when it is back");
                     }
                 }
             });
@@ -234,9 +243,15 @@ record AddressChange(Deployment deployment, boolean interruptsClients, List<Host
             List<String> serving = servingOsds(host);
             if (sparesClients && !serving.isEmpty()) {
                 deployment.awaitStart(restarted, epoch);
-                deployment.retry("the OSDs of " + name + " may stop", START, () -> deployment.cluster().run("osd ok-to-stop", Map.of("ids", serving)));
+                deployment.retry(
+                        "the OSDs of " + name + " may stop",
+                        START,
+                        () -> deployment.cluster().run("osd ok-to-stop", Map.of("ids", serving)));
             }
-            deployment.run(host.host(), name, "restart the daemons",
+            deployment.run(
+                    host.host(),
+                    name,
+                    "restart the daemons",
                     HostScript.RESTART_DAEMONS.with(inventory.getOrDefault(name, host.address()), host.address()));
             deployment.register(name, host.address());
             deployment.osdsOf(name).stream()

@@ -103,7 +103,8 @@ record ClusterComparison(
                         "mon." + name + " is not in the quorum",
                         !servers.isEmpty() && !inventory.containsKey(name)
                                 ? "start its server. The servers replace it once its disk is marked out"
-                                : "run 'systemctl start ceph-mon@" + name + "' on its host, 'spirula add-host ADDRESS' after a reinstallation, or if the host is lost,"
+                                : "run 'systemctl start ceph-mon@" + name
+                                        + "' on its host, 'spirula add-host ADDRESS' after a reinstallation, or if the host is lost,"
                                         + " 'spirula remove-host " + name + "'"));
             }
         }

@@ -142,8 +142,9 @@ record Deployment(
     Host member(String name) {
         Host host = host(name);
         if (!answersAs(host, name)) {
-            throw new DeployException(name + " does not answer ssh under this name at " + inventory().get(name)
-                    + ". If it has a new address, run 'spirula set-address " + name + " ADDRESS'");
+            throw new DeployException(name + " does not answer ssh under this name at "
+                    + inventory().get(name) + ". If it has a new address, run 'spirula set-address " + name
+                    + " ADDRESS'");
         }
         if (!isConfigured(host)) {
             throw new DeployException(name + " does not have this cluster's /etc/ceph/ceph.conf: run 'spirula add-host "
@@ -295,12 +296,16 @@ record Deployment(
     /** Waits until OSDs have booted after an epoch. The map may still show an earlier process as up. */
     void awaitStart(List<String> ids, int epoch) {
         if (!ids.isEmpty()) {
-            await("osd." + String.join(", osd.", ids) + (ids.size() == 1 ? " is up" : " are up"), OSD_START, () -> osdEntries()
-                    .filter(osd -> ids.contains(osd.path("osd").asText()))
-                    .filter(osd -> !isUp(osd) || osd.path("up_from").asInt() <= epoch)
-                    .map(osd -> "see 'journalctl -u ceph-osd@" + osd.path("osd").asText() + "' if this lasts")
-                    .findFirst()
-                    .orElse(null));
+            await(
+                    "osd." + String.join(", osd.", ids) + (ids.size() == 1 ? " is up" : " are up"),
+                    OSD_START,
+                    () -> osdEntries()
+                            .filter(osd -> ids.contains(osd.path("osd").asText()))
+                            .filter(osd -> !isUp(osd) || osd.path("up_from").asInt() <= epoch)
+                            .map(osd -> "see 'journalctl -u ceph-osd@"
+                                    + osd.path("osd").asText() + "' if this lasts")
+                            .findFirst()
+                            .orElse(null));
         }
     }
 

@@ -27,7 +27,10 @@ record GatewayCommands(Deployment deployment) {
      * @param certificate the path of a PEM file on the gateway's host
      * @param privateKey another such path; null if the key is with the certificate
      */
-    record Frontend(@Nullable Integer port, @Nullable String certificate, @Nullable String privateKey) {
+    record Frontend(
+            @Nullable Integer port,
+            @Nullable String certificate,
+            @Nullable String privateKey) {
         Frontend {
             if (port != null && (port < 1 || port > 65_535)) {
                 throw new DeployException("--port needs a number from 1 to 65535");
@@ -40,13 +43,15 @@ record GatewayCommands(Deployment deployment) {
                     throw new DeployException(file + " is not an absolute path without special characters");
                 }
                 if (file.matches("/(home|root|run/user|tmp|var/tmp|var/lib/ceph)/.*")) {
-                    throw new DeployException("a gateway's unit hides " + file + ": move the file, such as to /etc/ceph");
+                    throw new DeployException(
+                            "a gateway's unit hides " + file + ": move the file, such as to /etc/ceph");
                 }
             }
         }
 
         private static List<String> files(@Nullable String certificate, @Nullable String privateKey) {
-            return Stream.concat(Stream.ofNullable(certificate), Stream.ofNullable(privateKey)).toList();
+            return Stream.concat(Stream.ofNullable(certificate), Stream.ofNullable(privateKey))
+                    .toList();
         }
 
         /** Returns the value of {@code rgw_frontends}, or null to keep the present one. */
@@ -79,13 +84,16 @@ record GatewayCommands(Deployment deployment) {
                     + "', which would override the options: remove that line, or give no options");
         }
         if (wanted != null) {
-            deployment.cluster().run("config set", Map.of("who", entity.toString(), "name", FRONTENDS, "value", wanted));
+            deployment
+                    .cluster()
+                    .run("config set", Map.of("who", entity.toString(), "name", FRONTENDS, "value", wanted));
         }
         String frontends = wanted != null ? wanted : !local.isEmpty() ? local : centralFrontends(entity);
         List<String> ports = FrontendEndpoint.parse(frontends).stream()
                 .map(endpoint -> Integer.toString(endpoint.address().getPort()))
                 .toList();
-        String keyring = Keyring.of(entity, CryptoKey.parse(key(entity))).print().strip();
+        String keyring =
+                Keyring.of(entity, CryptoKey.parse(key(entity))).print().strip();
         deployment.run(host, name, "start the gateway " + id, HostScript.START_GATEWAY.with(id, keyring, frontends));
         String probe = HostScript.PROBE_GATEWAY.with(
                 Stream.concat(Stream.of(id), ports.stream()).toArray(String[]::new));
@@ -124,7 +132,10 @@ record GatewayCommands(Deployment deployment) {
                     + " 'ceph auth rm client.rgw." + name + "'");
         }
         Pattern own = Pattern.compile("(rgw\\.)?" + Pattern.quote(name) + "(:\\d+)?");
-        remove(deployment.member(name), name, gateway -> own.matcher(gateway.path("name").asText()).matches());
+        remove(
+                deployment.member(name),
+                name,
+                gateway -> own.matcher(gateway.path("name").asText()).matches());
     }
 
     /**
@@ -149,9 +160,16 @@ record GatewayCommands(Deployment deployment) {
             deployment.cluster().run("auth rm", Map.of("entity", "client." + id));
         }
         try {
-            deployment.cluster().run("rgw gateway ls").valueStream().filter(isRemoved).forEach(gateway -> deployment
+            deployment
                     .cluster()
-                    .run("rgw gateway rm", Map.of("name", gateway.path("name").asText())));
+                    .run("rgw gateway ls")
+                    .valueStream()
+                    .filter(isRemoved)
+                    .forEach(gateway -> deployment
+                            .cluster()
+                            .run(
+                                    "rgw gateway rm",
+                                    Map.of("name", gateway.path("name").asText())));
         } catch (DeployException e) { // The manager of release 0.1 keeps no list.
             deployment.out().println("warning: 'ceph rgw gateway ls' may still list " + id + ": " + e.getMessage());
         }

@@ -30,7 +30,11 @@ record MonitorMove(Deployment deployment, Map<String, HostIdentity> moved) {
     /** Moves one monitor, while the others keep the quorum. */
     void withQuorum(HostIdentity host, int port) {
         String name = host.name();
-        deployment.cluster().run("mon set-addrs", Map.of("name", name, "addrs", at(host.address(), port).toString()));
+        deployment
+                .cluster()
+                .run(
+                        "mon set-addrs",
+                        Map.of("name", name, "addrs", at(host.address(), port).toString()));
         rejoin(host);
     }
 
@@ -40,7 +44,9 @@ record MonitorMove(Deployment deployment, Map<String, HostIdentity> moved) {
         Map<String, Store> stores = new TreeMap<>();
         stop(name, host.host(), stores);
         if (stores.isEmpty() && !deployment.isDryRun()) {
-            deployment.out().println(name + ": its monitor has no store: run 'spirula add-host " + host.address() + "'");
+            deployment
+                    .out()
+                    .println(name + ": its monitor has no store: run 'spirula add-host " + host.address() + "'");
             return;
         }
         stores.values().forEach(store -> inject(store, withNewAddresses(store.map)));
@@ -83,7 +89,9 @@ record MonitorMove(Deployment deployment, Map<String, HostIdentity> moved) {
             stores.keySet().retainAll(map.ranks()); // A removed monitor stays stopped.
             requireMajority(map, stores::containsKey);
             String conf = HostScript.WRITE_CONF.with("[global]\n\tfsid = " + map.fsid() + "\n\tmon_host = "
-                    + map.members().stream().map(one -> "[v2:" + one.addrs().front().hostPort() + "]").collect(Collectors.joining(" ")));
+                    + map.members().stream()
+                            .map(one -> "[v2:" + one.addrs().front().hostPort() + "]")
+                            .collect(Collectors.joining(" ")));
             for (Store store : stores.values()) {
                 deployment.run(store.host, store.name, "write /etc/ceph/ceph.conf", conf);
                 inject(store, map);
@@ -98,7 +106,8 @@ record MonitorMove(Deployment deployment, Map<String, HostIdentity> moved) {
     /** Reports a failure without throwing it, so that the other monitors start, too. */
     private void resume(Store store) {
         try {
-            deployment.run(store.host, store.name, "start mon." + store.name, HostScript.RESUME_MONITOR.with(store.name));
+            deployment.run(
+                    store.host, store.name, "start mon." + store.name, HostScript.RESUME_MONITOR.with(store.name));
         } catch (DeployException e) {
             deployment.out().println("warning: " + e.getMessage());
         }
@@ -125,16 +134,27 @@ record MonitorMove(Deployment deployment, Map<String, HostIdentity> moved) {
     }
 
     private void stop(String name, Host host, Map<String, Store> stores) {
-        String map = deployment.run(host, name, "stop mon." + name + " and read its map", HostScript.EXTRACT_MONMAP.with(name));
+        String map = deployment.run(
+                host, name, "stop mon." + name + " and read its map", HostScript.EXTRACT_MONMAP.with(name));
         if (!map.isEmpty()) {
-            stores.put(name, new Store(name, host, MonMap.CODEC.fromBytes(Bytes.wrap(Base64.getMimeDecoder().decode(map)))));
+            stores.put(
+                    name,
+                    new Store(
+                            name,
+                            host,
+                            MonMap.CODEC.fromBytes(
+                                    Bytes.wrap(Base64.getMimeDecoder().decode(map)))));
         }
     }
 
     private void inject(Store store, MonMap map) {
         if (!store.map.members().equals(map.members())) {
             String encoded = Base64.getEncoder().encodeToString(map.encoded().toArray());
-            deployment.run(store.host, store.name, "write the new monitor map", HostScript.INJECT_MONMAP.with(store.name, encoded));
+            deployment.run(
+                    store.host,
+                    store.name,
+                    "write the new monitor map",
+                    HostScript.INJECT_MONMAP.with(store.name, encoded));
         }
     }
 
@@ -142,7 +162,8 @@ record MonitorMove(Deployment deployment, Map<String, HostIdentity> moved) {
     private MonMap withNewAddresses(MonMap map) {
         return map.withMembers(map.members().stream()
                 .map(monitor -> moved.get(monitor.name()) instanceof HostIdentity host
-                        ? monitor.withAddrs(at(host.address(), monitor.addrs().front().port()))
+                        ? monitor.withAddrs(
+                                at(host.address(), monitor.addrs().front().port()))
                         : monitor)
                 .toList());
     }

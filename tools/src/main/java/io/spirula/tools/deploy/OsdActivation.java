@@ -1,14 +1,14 @@
 package io.spirula.tools.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.spirula.common.types.Uuid;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.LinkedHashMap;
-import java.nio.file.Path;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +54,9 @@ record OsdActivation(Deployment deployment, String name, List<String> paths) {
         List<String> failures = new ArrayList<>();
         List<String> started = new ArrayList<>();
         for (Found disk : stopped) {
-            String id = osds.getOrDefault(disk.uuid, MissingNode.getInstance()).path("osd").asText();
+            String id = osds.getOrDefault(disk.uuid, MissingNode.getInstance())
+                    .path("osd")
+                    .asText();
             try {
                 start(host, id, disk, databaseOf(disk, found));
                 started.add(id);
@@ -126,7 +128,8 @@ record OsdActivation(Deployment deployment, String name, List<String> paths) {
     private boolean unlockDatabases(Host host, List<Found> found) {
         List<Found> volumes = found.stream()
                 .filter(one -> one.kind.equals(ENCRYPTED + "db"))
-                .filter(one -> EncryptedDisks.storedKey(deployment, Uuid.parse(one.uuid)).isPresent())
+                .filter(one -> EncryptedDisks.storedKey(deployment, Uuid.parse(one.uuid))
+                        .isPresent())
                 .toList();
         volumes.forEach(volume -> unlock(host, volume));
         return !volumes.isEmpty();
@@ -184,8 +187,11 @@ record OsdActivation(Deployment deployment, String name, List<String> paths) {
                 .map(id -> "osd." + id)
                 .collect(Collectors.joining(", "));
         if (!absent.isEmpty()) {
-            deployment.out().println("warning: " + name + " has no disk of " + absent
-                    + ": name the directory if it is not near the top of /srv or /mnt, or see 'spirula replace-osd'");
+            deployment
+                    .out()
+                    .println(
+                            "warning: " + name + " has no disk of " + absent
+                                    + ": name the directory if it is not near the top of /srv or /mnt, or see 'spirula replace-osd'");
         } else if (own.isEmpty()) {
             deployment.out().println(name + ": no disk has an OSD of this cluster");
         }

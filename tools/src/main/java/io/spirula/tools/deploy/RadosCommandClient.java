@@ -67,7 +67,9 @@ final class RadosCommandClient implements ClusterCommandClient, AutoCloseable {
         } catch (RadosException e) {
             close();
             String message = "no monitor answers '" + prefix + "': " + e.getMessage();
-            throw e instanceof RadosException.TimedOut ? new DeployException.NoQuorum(message) : new DeployException(message);
+            throw e instanceof RadosException.TimedOut
+                    ? new DeployException.NoQuorum(message)
+                    : new DeployException(message);
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException(e);
         }

@@ -136,13 +136,21 @@ public final class Spirula {
             description = "Follow hosts to their new addresses. If many have changed at once, name them all.",
             footer = "spirula set-address host2 10.0.1.2")
     void setAddress(
-            @Parameters(arity = "2..*", paramLabel = "HOST ADDRESS", hideParamSyntax = true, description = "A host's name, and the address that it has now. Further pairs may follow.") List<String> words,
+            @Parameters(
+                            arity = "2..*",
+                            paramLabel = "HOST ADDRESS",
+                            hideParamSyntax = true,
+                            description = "A host's name, and the address that it has now. Further pairs may follow.")
+                    List<String> words,
             @Option(names = "--interrupt-clients", description = "Proceed even if clients have to wait for a host.")
                     boolean interruptsClients,
             @Mixin ClusterOptions.ForChange options) {
         Map<String, String> addresses = AddressChange.parse(words);
         boolean usesOwnConf = options.conf(System.getenv()).equals(ClusterOptions.HOST_CONF);
-        change(options, deployment -> new AddressChange(deployment, interruptsClients, usesOwnConf ? List.of(local) : List.of()).run(addresses));
+        change(
+                options,
+                deployment -> new AddressChange(deployment, interruptsClients, usesOwnConf ? List.of(local) : List.of())
+                        .run(addresses));
     }
 
     @Command(
@@ -150,8 +158,14 @@ public final class Spirula {
             footer = "spirula activate host2")
     void activate(
             @Parameters(index = "0", paramLabel = "HOST", description = "The host's name.") String host,
-            @Parameters(index = "1..*", arity = "0..*", paramLabel = "DEVICE|DIR", description = "The disks or directories (default: all disks, and directories in /srv and /mnt).")
-                    @Nullable List<String> paths,
+            @Parameters(
+                            index = "1..*",
+                            arity = "0..*",
+                            paramLabel = "DEVICE|DIR",
+                            description =
+                                    "The disks or directories (default: all disks, and directories in /srv and /mnt).")
+                    @Nullable
+                    List<String> paths,
             @Mixin ClusterOptions.ForChange options) {
         List<String> named = Objects.requireNonNullElse(paths, List.of());
         named.forEach(OsdLayout::check);
@@ -165,11 +179,20 @@ public final class Spirula {
     void addGateway(
             @Parameters(paramLabel = "HOST", description = "The host's name.") String host,
             @Option(names = "--port", paramLabel = "PORT", description = "The port (default: 7480, or 443 with TLS).")
-                    @Nullable Integer port,
-            @Option(names = "--ssl-certificate", paramLabel = "FILE", description = "Serve TLS with this PEM file of the host.")
-                    @Nullable String certificate,
-            @Option(names = "--ssl-private-key", paramLabel = "FILE", description = "The certificate's key, if it is in another file.")
-                    @Nullable String privateKey,
+                    @Nullable
+                    Integer port,
+            @Option(
+                            names = "--ssl-certificate",
+                            paramLabel = "FILE",
+                            description = "Serve TLS with this PEM file of the host.")
+                    @Nullable
+                    String certificate,
+            @Option(
+                            names = "--ssl-private-key",
+                            paramLabel = "FILE",
+                            description = "The certificate's key, if it is in another file.")
+                    @Nullable
+                    String privateKey,
             @Mixin ClusterOptions.ForChange options) {
         var frontend = new GatewayCommands.Frontend(port, certificate, privateKey);
         change(options, deployment -> new GatewayCommands(deployment).add(host, frontend));

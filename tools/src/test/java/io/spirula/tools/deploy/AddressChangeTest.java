@@ -29,10 +29,16 @@ class AddressChangeTest {
         List<MonInfo> members = IntStream.rangeClosed(1, 3)
                 .mapToObj(n -> MonInfo.of("h" + n, EntityAddrs.of(EntityAddr.msgr2("10.0.0." + n, 3300, 0))))
                 .toList();
-        members.forEach(one -> stores.put(one.name(), MonMap.of(Uuid.parse(ScriptedHosts.FSID), 3, Instant.EPOCH, members)));
-        hosts.answers.put(HostScript.EXTRACT_MONMAP, (name, _) -> Base64.getEncoder().encodeToString(requireNonNull(stores.get(name)).encoded().toArray()));
+        members.forEach(
+                one -> stores.put(one.name(), MonMap.of(Uuid.parse(ScriptedHosts.FSID), 3, Instant.EPOCH, members)));
+        hosts.answers.put(
+                HostScript.EXTRACT_MONMAP,
+                (name, _) -> Base64.getEncoder()
+                        .encodeToString(
+                                requireNonNull(stores.get(name)).encoded().toArray()));
         hosts.answers.put(HostScript.INJECT_MONMAP, (name, arguments) -> {
-            stores.put(name, MonMap.CODEC.fromBytes(Bytes.wrap(Base64.getDecoder().decode(arguments.getLast()))));
+            stores.put(
+                    name, MonMap.CODEC.fromBytes(Bytes.wrap(Base64.getDecoder().decode(arguments.getLast()))));
             return "";
         });
     }
@@ -42,7 +48,9 @@ class AddressChangeTest {
     }
 
     private List<String> addressesIn(String monitor) {
-        return requireNonNull(stores.get(monitor)).members().stream().map(one -> one.addrs().front().host()).toList();
+        return requireNonNull(stores.get(monitor)).members().stream()
+                .map(one -> one.addrs().front().host())
+                .toList();
     }
 
     @Test
@@ -96,14 +104,17 @@ class AddressChangeTest {
     void whatWouldStopClientsOrDaemonsIsRefusedBeforeAnyChange() {
         hosts.names.put("10.0.1.2", "h2");
         assertThatThrownBy(() -> setAddress(hosts.deployment, "h1 10.0.1.2")).hasMessageContaining("is the host h2");
-        assertThatThrownBy(() -> setAddress(hosts.deployment, "h1 10.0.1.2 h2 10.0.1.2")).hasMessageContaining("of its own");
+        assertThatThrownBy(() -> setAddress(hosts.deployment, "h1 10.0.1.2 h2 10.0.1.2"))
+                .hasMessageContaining("of its own");
 
         fake.answers.put("mon ok-to-stop", "no quorum would be left");
-        assertThatThrownBy(() -> setAddress(hosts.deployment, "h2 10.0.1.2")).hasMessageContaining("--interrupt-clients");
+        assertThatThrownBy(() -> setAddress(hosts.deployment, "h2 10.0.1.2"))
+                .hasMessageContaining("--interrupt-clients");
 
         fake.answers.put("config dump", """
                 [{"section": "global", "name": "public_network", "value": "10.0.0.0/24"}]""");
-        assertThatThrownBy(() -> setAddress(hosts.deployment, "h2 10.0.1.2")).hasMessageContaining("outside of public_network");
+        assertThatThrownBy(() -> setAddress(hosts.deployment, "h2 10.0.1.2"))
+                .hasMessageContaining("outside of public_network");
         assertThat(hosts.changes).isEmpty();
         assertThat(fake.changes).isEmpty();
     }

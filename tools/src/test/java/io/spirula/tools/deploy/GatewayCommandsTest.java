@@ -18,14 +18,18 @@ class GatewayCommandsTest {
 
         assertThatThrownBy(() -> gateways.add("h2", new Frontend(null, "/etc/ceph/s3.pem", null)))
                 .hasMessageContaining("[rgw.h2, 443] is in use");
-        assertThat(hosts.changes).singleElement().asString().endsWith("beast ssl_port=443 ssl_certificate=/etc/ceph/s3.pem]");
+        assertThat(hosts.changes)
+                .singleElement()
+                .asString()
+                .endsWith("beast ssl_port=443 ssl_certificate=/etc/ceph/s3.pem]");
     }
 
     @Test
     void aPortThatCephConfWouldOverrideIsRefused() {
         hosts.answers.put(HostScript.CHECK_GATEWAY, (_, _) -> "beast port=80");
 
-        assertThatThrownBy(() -> gateways.add("h2", new Frontend(8000, null, null))).hasMessageContaining("would override");
+        assertThatThrownBy(() -> gateways.add("h2", new Frontend(8000, null, null)))
+                .hasMessageContaining("would override");
         assertThat(fake.changes).isEmpty();
     }
 

@@ -33,7 +33,11 @@ class HostCommandsTest {
 
         new HostCommands(hosts.deployment).remove("h3");
 
-        assertThat(hosts.changes).filteredOn(line -> line.contains("START_MONITOR")).singleElement().asString().startsWith("h4 ");
+        assertThat(hosts.changes)
+                .filteredOn(line -> line.contains("START_MONITOR"))
+                .singleElement()
+                .asString()
+                .startsWith("h4 ");
     }
 
     @ParameterizedTest

@@ -37,7 +37,11 @@ class OsdActivationTest {
 
     @Test
     void ownAndMovedDisksStartAndThoseOfAnotherClusterAreLeftAlone() {
-        disks("osd " + ONE + " /dev/sdb", "block " + TWO + " /dev/sdc", "db " + TWO + " /dev/nvme0n1", "osd " + OTHER + " /dev/sdd");
+        disks(
+                "osd " + ONE + " /dev/sdb",
+                "block " + TWO + " /dev/sdc",
+                "db " + TWO + " /dev/nvme0n1",
+                "osd " + OTHER + " /dev/sdd");
         activate();
 
         assertThat(hosts.changes)
@@ -63,8 +67,11 @@ class OsdActivationTest {
         String mounted = "/var/lib/ceph-dmcrypt/db-" + database;
         fake.keys.put("dm-crypt/osd/" + ONE + "/luks", "key");
         fake.keys.put("dm-crypt/osd/" + database + "/luks", "key");
-        String locked = "luks-block %s /dev/sdb\nluks-db %s /dev/sdc\nluks-db %s /dev/sdd".formatted(ONE, database, OTHER);
-        hosts.answers.put(HostScript.FIND_OSDS, (_, _) -> locked + (hosts.changes.isEmpty() ? "" : "\ndb " + ONE + " " + mounted));
+        String locked =
+                "luks-block %s /dev/sdb\nluks-db %s /dev/sdc\nluks-db %s /dev/sdd".formatted(ONE, database, OTHER);
+        hosts.answers.put(
+                HostScript.FIND_OSDS,
+                (_, _) -> locked + (hosts.changes.isEmpty() ? "" : "\ndb " + ONE + " " + mounted));
         activate();
 
         assertThat(hosts.changes)

@@ -124,7 +124,8 @@ class OsdScriptsTest {
                         "osd " + uuids.get(1) + " " + disks.get(2),
                         "db " + uuids.get(0) + " " + fast,
                         "db " + uuids.get(1) + " " + fast);
-        assertThat(run(new OsdLayout(disks.get(2), false, null).startScript("1", uuids.get(1), "")).error())
+        assertThat(run(new OsdLayout(disks.get(2), false, null).startScript("1", uuids.get(1), ""))
+                        .error())
                 .contains("the database of osd.1");
         for (int id = 0; id < 2; id++) {
             ok(layouts.get(id).prepareScript());
@@ -134,7 +135,8 @@ class OsdScriptsTest {
         }
 
         ok("rm /var/lib/ceph/osd/ceph-1/done");
-        assertThat(run(layouts.get(1).startScript("1", uuids.get(1), "")).error()).contains("no complete store");
+        assertThat(run(layouts.get(1).startScript("1", uuids.get(1), "")).error())
+                .contains("no complete store");
         assertThat(root.resolve("ceph/osd/ceph-1/store/data")).exists();
     }
 

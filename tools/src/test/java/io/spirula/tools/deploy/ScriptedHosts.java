@@ -72,8 +72,9 @@ final class ScriptedHosts {
                         .findFirst()
                         .orElseThrow();
                 String line = text.substring("set -- ".length(), text.indexOf("\n# shellcheck"));
-                List<String> arguments =
-                        line.isEmpty() ? List.of() : List.of(line.substring(1, line.length() - 1).split("' '", -1));
+                List<String> arguments = line.isEmpty()
+                        ? List.of()
+                        : List.of(line.substring(1, line.length() - 1).split("' '", -1));
                 if (!HostScript.isReadOnly(text)) {
                     changes.add(name + " " + script + " " + arguments);
                 }

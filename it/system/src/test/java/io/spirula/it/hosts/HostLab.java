@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Hosts 1 to n with the current Debian package, made by {@code it/system/hosts/lab}. Host N is hN at 10.99.0.N. */
 final class HostLab implements AutoCloseable {
@@ -24,6 +25,7 @@ final class HostLab implements AutoCloseable {
 
     private final Shell shell = new Shell(Map.of());
     private final String directory = Path.of("target/hosts").toAbsolutePath().toString();
+    private final List<String> disks = new ArrayList<>();
     private final Path packageFile;
     /** Locked while the lab is open: all tests use the same hosts, so a test in another JVM waits for its turn. */
     private final FileChannel turn;
@@ -58,11 +60,27 @@ final class HostLab implements AutoCloseable {
 
     /** Starts hosts, and installs the package on them. */
     void start(int count) {
-        IntStream.rangeClosed(1, count).parallel().mapToObj(Integer::toString).forEach(host -> {
-            lab("start", host).ok();
-            lab("copy", host, packageFile.toString(), "/root/spirula.deb").ok();
-            lab("run", host, "dpkg", "--install", "/root/spirula.deb").ok();
-        });
+        IntStream.rangeClosed(1, count).parallel().forEach(this::install);
+    }
+
+    /** Starts a host that sees some devices of this machine, and installs the package on it. */
+    void install(int host, String... devices) {
+        String number = Integer.toString(host);
+        lab(Stream.concat(Stream.of("start", number), Stream.of(devices)).toArray(String[]::new))
+                .ok();
+        lab("copy", number, packageFile.toString(), "/root/spirula.deb").ok();
+        lab("run", number, "dpkg", "--install", "/root/spirula.deb").ok();
+    }
+
+    /**
+     * Returns the path of an sparse loop device, with the size that an OSD in a directory has. It lasts until the lab
+     * is closed.
+     */
+    String disk() {
+        String script =
+                "truncate -s $(df -B1 --output=size \"${0%/*}\" | tail -n 1) \"$0\" && losetup --find --show \"$0\" && rm \"$0\"";
+        disks.add(shell.run("sh", "-c", script, directory + "/disk").ok().out().strip());
+        return disks.getLast();
     }
 
     /** Runs the project's playbook from this machine. Returns its output, which ends with its exit code. */
@@ -124,6 +142,7 @@ final class HostLab implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try (turn) {
+            disks.forEach(disk -> shell.run("losetup", "--detach", disk)); // Takes effect when the hosts are gone.
             lab("destroy").ok();
         }
     }
