@@ -1,6 +1,7 @@
 package io.spirula.tools.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.spirula.common.control.HostMaintenance;
 import io.spirula.host.plan.KnownDisk;
 import io.spirula.host.setup.ClusterCommandClient;
 import java.io.PrintStream;
@@ -150,7 +151,14 @@ record Deployment(
             throw new DeployException(name + " does not have this cluster's /etc/ceph/ceph.conf: run 'spirula add-host "
                     + inventory().get(name) + "' first");
         }
+        if (isInMaintenance(name)) {
+            throw new DeployException(name + " is in maintenance: run 'spirula maintenance exit " + name + "' first");
+        }
         return host;
+    }
+
+    boolean isInMaintenance(String name) {
+        return values(HostMaintenance.KEYS).containsKey(name);
     }
 
     /** Returns a host of the inventory if it answers under its name. */

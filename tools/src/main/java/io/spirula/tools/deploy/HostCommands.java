@@ -235,10 +235,12 @@ record HostCommands(Deployment deployment, String wrappingKey) {
         List<String> monitors = new ArrayList<>(deployment.monitors());
         monitors.remove(removed); // A dry run has left it in the map.
         deployment.inventory().forEach((name, address) -> {
-            if (monitors.size() < ClusterComparison.MONITORS
+            boolean isWanted = monitors.size() < ClusterComparison.MONITORS
                     && !name.equals(removed)
                     && !monitors.contains(name)
-                    && deployment.reachable(name) instanceof Host host) {
+                    && !deployment.isInMaintenance(name);
+            Host host = isWanted ? deployment.reachable(name) : null;
+            if (host != null) {
                 monitors.add(name);
                 try {
                     addMonitor(host, name, address);

@@ -50,6 +50,9 @@ record MonitorMove(Deployment deployment, Map<String, HostIdentity> moved) {
             return;
         }
         stores.values().forEach(store -> inject(store, withNewAddresses(store.map)));
+        if (deployment.isInMaintenance(name)) {
+            return;
+        }
         deployment.run(host.host(), name, "start mon." + name, HostScript.RESUME_MONITOR.with(name));
         deployment.await(
                 "mon." + name + " is in the quorum",
@@ -161,10 +164,13 @@ record MonitorMove(Deployment deployment, Map<String, HostIdentity> moved) {
     /** Keeps the ranks, ports and weights, which removing and adding a monitor with monmaptool would not. */
     private MonMap withNewAddresses(MonMap map) {
         return map.withMembers(map.members().stream()
-                .map(monitor -> moved.get(monitor.name()) instanceof HostIdentity host
-                        ? monitor.withAddrs(
-                                at(host.address(), monitor.addrs().front().port()))
-                        : monitor)
+                .map(monitor -> {
+                    HostIdentity host = moved.get(monitor.name());
+                    return host == null
+                            ? monitor
+                            : monitor.withAddrs(
+                                    at(host.address(), monitor.addrs().front().port()));
+                })
                 .toList());
     }
 

@@ -99,7 +99,10 @@ record OsdActivation(Deployment deployment, String name, List<String> paths) {
                     throw new DeployException(problem + ", so nothing was changed");
                 }
                 deployment.out().println(name + ": " + problem + ", and is left alone");
-            } else if (own.put(disk.uuid, disk) instanceof Found twin) {
+                continue;
+            }
+            Found twin = own.put(disk.uuid, disk);
+            if (twin != null) {
                 throw new DeployException(twin.path + " and " + disk.path + " have the same OSD, so nothing was"
                         + " changed: name the disks to use. An old copy of an OSD must never be started");
             }

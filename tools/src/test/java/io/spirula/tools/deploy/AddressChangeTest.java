@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.spirula.common.control.HostMaintenance;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.maps.mon.MonMap;
@@ -73,6 +74,18 @@ class AddressChangeTest {
         hosts.changes.clear();
         setAddress(hosts.deployment, "h1 10.0.0.9");
         assertThat(hosts.changes).allMatch(line -> line.contains("WRITE_CONF"));
+    }
+
+    @Test
+    void aHostInMaintenanceMovesAlthoughItsMonitorCannotStart() {
+        hosts.renumber("10.0.0.1", "10.0.0.9");
+        hosts.monitors("-h1=10.0.0.1", "h2=10.0.0.2", "h3=10.0.0.3");
+        fake.keys.put(HostMaintenance.KEYS + "h1", "");
+
+        setAddress(hosts.deployment, "h1 10.0.0.9");
+
+        assertThat(addressesIn("h1")).startsWith("10.0.0.9");
+        assertThat(hosts.deployment.inventory()).containsEntry("h1", "10.0.0.9");
     }
 
     /** The scenario of canonical/microceph, issue 570: a rack has moved, and all hosts have other addresses. */
