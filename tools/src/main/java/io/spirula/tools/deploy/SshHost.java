@@ -20,6 +20,9 @@ record SshHost(List<String> prefix) implements Host {
     private static final String SSH =
             "ssh -o BatchMode=yes -o ConnectTimeout=10 -o ServerAliveInterval=5 -o ServerAliveCountMax=3";
 
+    /** The commands in /usr/bin may be those of Ceph's package ceph-common. */
+    private static final String OWN_COMMANDS_FIRST = "PATH=/usr/lib/spirula/bin:$PATH\n";
+
     /** Returns the host on which this program runs. */
     static Host local() {
         return new SshHost(List.of());
@@ -50,7 +53,7 @@ record SshHost(List<String> prefix) implements Host {
     public ScriptResult run(String script) {
         // The shell reads all of { ... } before it runs it. So no command reads the rest of the script from the
         // standard input, and nothing runs if the connection breaks in the middle.
-        byte[] group = ("{\n" + script + "\n}\n").getBytes(StandardCharsets.UTF_8);
+        byte[] group = ("{\n" + OWN_COMMANDS_FIRST + script + "\n}\n").getBytes(StandardCharsets.UTF_8);
         return run(List.of("sh", "-s"), in -> in.write(group));
     }
 

@@ -3,6 +3,11 @@
 # host's daemons. Waits for up to ten minutes while another program, such as unattended-upgrades, holds dpkg's lock.
 # Argument: the package's path.
 export DEBIAN_FRONTEND=noninteractive LC_ALL=C
+if [ -e /usr/lib/spirula/installed ]; then
+  rm -f "$1"
+  echo "this host was installed from the tarball: run the new tarball's install.sh there, then this command again" >&2
+  exit 1
+fi
 # Encrypted OSDs would run with release 0.1 until the next reboot, and then stay locked.
 if ls /etc/ceph/dmcrypt/[ob]* > /dev/null 2>&1 && ! dpkg-deb --contents "$1" | grep -q /unlock-disk.sh; then
   echo "this package cannot unlock the host's encrypted disks" >&2

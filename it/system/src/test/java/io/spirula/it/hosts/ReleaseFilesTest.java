@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.it.interop.Shell;
+import io.spirula.it.support.Prerequisites;
 import io.spirula.it.support.Tier;
 import io.spirula.it.tier.ReleaseDirectory;
 import io.spirula.it.tier.SystemTest;
@@ -61,6 +62,31 @@ class ReleaseFilesTest {
                                 shell(
                                         "SPIRULA_JAVA_HOME= SPIRULA_JAVA_OPTS=-XshowSettings:properties tarball/bin/ceph --version 2>&1")))
                 .contains("/tarball/lib/runtime\n", "ceph version", "spirula-" + version());
+    }
+
+    @Test
+    void theDebianPackageHasNoFileOfCephCommon() {
+        Prerequisites.installed("ceph-common", "/usr/bin/rbd");
+        // /lib and /usr/lib are one directory, which dpkg does not know.
+        String files = " | sed 's,^/usr/,/,'";
+        assertThat(shell("find deb ! -type d -printf '/%P\\n'" + files))
+                .contains("/bin/spirula", "/lib/systemd/system/ceph-osd@.service")
+                .doesNotContainAnyElementsOf(shell("dpkg --listfiles ceph-common" + files));
+        assertThat(shell("dpkg-deb --field \"$0\"/*.deb Conflicts Replaces"))
+                .noneMatch(field -> field.contains("ceph-common"));
+    }
+
+    @Test
+    void theTarballHasTheUnitsAndTheirInstaller() throws IOException {
+        assertThat(temp.resolve("tarball/install.sh")).isExecutable();
+        assertThat(temp.resolve("tarball/share/system/release"))
+                .content()
+                .contains("Version: " + version().replace('-', '~'));
+        for (String unit : List.of("ceph-mon@", "ceph-osd@", "ceph-mds@", "spirula")) {
+            assertThat(temp.resolve("tarball/share/system/lib/systemd/system/" + unit + ".service"))
+                    .content()
+                    .containsPattern("(?m)^Before=.*remote-fs-pre.target");
+        }
     }
 
     @ParameterizedTest

@@ -6,6 +6,7 @@
 #
 # VOLUME is osd-UUID, block-UUID (a raw disk) or db-UUID. See docs/operate/encrypted-disks.md.
 set -eu
+PATH=/usr/lib/spirula/bin:$PATH # /usr/bin/ceph may be that of ceph-common.
 volume=${1:?name a volume of /etc/ceph/dmcrypt}
 # The mount point is outside of /var/lib/ceph, where the user ceph could redirect it with a symbolic link.
 uuid=${volume#*-} mapped=/dev/mapper/spirula-$volume directory=/var/lib/ceph-dmcrypt/$volume

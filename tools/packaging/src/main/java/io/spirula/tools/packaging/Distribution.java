@@ -80,6 +80,7 @@ public final class Distribution {
         List<String> classPath = List.of(System.getProperty("java.class.path").split(File.pathSeparator));
         distribution.jars(classPath.subList(1, classPath.size()));
         distribution.scripts(checkout.resolve(SOURCES));
+        systemFiles(Pom.read(checkout), distribution.home);
         // 'ceph health detail' links to the runbook in these documents.
         copyTree(checkout.resolve("docs"), distribution.home.resolve("share/docs"));
         LicenseFiles.write(checkout, distribution.home);
@@ -190,6 +191,26 @@ public final class Distribution {
             Files.createDirectories(target.resolveSibling("."));
             Files.writeString(target, script.replace("@PROGRAM@", command.name()));
         }
+    }
+
+    /**
+     * Adds {@code install.sh}, and what it installs: the Debian package's units and scripts, and in place of dpkg's
+     * database a file with the version and its limits.
+     */
+    static void systemFiles(Pom project, Path home) throws IOException {
+        Path sources = project.directory().resolve(SOURCES);
+        Path system = home.resolve("share/system");
+        Files.copy(sources.resolve("install.sh"), home.resolve("install.sh"), StandardCopyOption.COPY_ATTRIBUTES);
+        copyTree(sources.resolve("debian"), system);
+        Path control = system.resolve("DEBIAN/control");
+        String version = PackageBuilder.debianVersion(project.value("version"));
+        Files.write(
+                system.resolve("release"),
+                Files.readAllLines(control).stream()
+                        .filter(line -> line.matches("(Version|Spirula-(Downgrades-To|Gateway-Format)): .*"))
+                        .map(line -> line.replace("@VERSION@", version))
+                        .toList());
+        Files.delete(control);
     }
 
     static void copyTree(Path sources, Path target) throws IOException {

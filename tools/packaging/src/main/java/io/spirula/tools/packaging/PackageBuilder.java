@@ -18,10 +18,12 @@ import java.util.Locale;
  * Packs the distribution as a tarball, as a Debian package and as a container image.
  *
  * <p>The Debian package has the distribution in {@code /usr/lib/spirula}, links to its commands in {@code /usr/bin},
- * and the files from {@code src/main/dist/debian}: systemd units, configuration files and maintainer scripts.
+ * and the files from {@code src/main/dist/debian}: systemd units, configuration files and maintainer scripts. It has no
+ * file that Ceph's package ceph-common has; {@code shared-files.sh} provides those where they are missing.
  */
 final class PackageBuilder {
     private static final String HOME = "usr/lib/spirula";
+    private static final List<String> COMMANDS_OF_CEPH_COMMON = List.of("ceph", "rados", "radosgw-admin", "rbd");
 
     private final Pom project;
     private final Addresses addresses;
@@ -94,6 +96,16 @@ final class PackageBuilder {
                     share.resolve("bash-completion/completions"),
                     root.resolve("usr/share/bash-completion/completions"));
             linkAll(share.resolve("zsh/site-functions"), root.resolve("usr/share/zsh/vendor-completions"));
+            for (String command : COMMANDS_OF_CEPH_COMMON) {
+                Files.delete(root.resolve("usr/bin").resolve(command));
+                Files.delete(
+                        root.resolve("usr/share/bash-completion/completions").resolve(command));
+            }
+            // Ceph's radosgw-admin cannot manage this gateway. Root's PATH has /usr/sbin before /usr/bin.
+            Files.createSymbolicLink(
+                    Files.createDirectories(root.resolve("usr/sbin")).resolve("radosgw-admin"),
+                    Path.of("../lib/spirula/bin/radosgw-admin"));
+            Files.delete(root.resolve(HOME).resolve("install.sh"));
             Path control = root.resolve("DEBIAN/control");
             Files.writeString(
                     control,

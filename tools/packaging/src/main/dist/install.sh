@@ -1,0 +1,74 @@
+#!/bin/sh
+# Installs the distribution that has this script as the Debian package would, on a host with systemd but without dpkg:
+# in /usr/lib/spirula, with units, users, udev rules and links in /usr/bin. Replacing a version restarts the host's
+# daemons. A second run completes an interrupted one.
+#
+# usage: install.sh [--remove]
+set -eu
+umask 022
+source=$(dirname "$(readlink -f "$0")") home=/usr/lib/spirula
+
+fail() {
+  echo "install.sh: $*" >&2
+  exit 1
+}
+
+# system_files DISTRIBUTION: prints the paths of the files that it has for the system's directories.
+system_files() {
+  [ ! -d "$1/share/system" ] || find "$1/share/system" -type f -printf '%P\n' | grep -vE '^(DEBIAN/|etc/dpkg/|release$)'
+}
+
+remove_system_files() {
+  system_files $home | grep -v ^etc/ | while read -r file; do rm -f "/$file"; done
+}
+
+case $* in '' | --remove) ;; *) fail "usage: install.sh [--remove]" ;; esac
+[ "$(id -u)" = 0 ] || fail "only root can install"
+command -v systemctl > /dev/null || fail "this host has no systemd; put $source/bin on the PATH instead"
+[ ! -e /var/lib/dpkg/info/spirula.prerm ] || fail "this host has the Debian package: use apt"
+
+if [ "$*" = --remove ]; then
+  [ -d $home ] || fail "nothing is installed in $home"
+  rm -f $home/installed
+  sh "$source/share/system/DEBIAN/prerm" remove
+  remove_system_files
+  rm -rf $home /etc/logrotate.d/00-spirula
+  systemctl daemon-reload
+  exit
+fi
+
+[ "$source" != $home ] || fail "run the install.sh of an unpacked tarball"
+for daemon in ceph-mon ceph-osd ceph-mds radosgw; do
+  [ ! -f /usr/bin/$daemon ] || [ -L /usr/bin/$daemon ] || fail "remove Ceph's package of /usr/bin/$daemon first"
+done
+for program in useradd setpriv pgrep; do
+  command -v $program > /dev/null || fail "install the program $program first"
+done
+
+# The daemons go on running until the copy is complete.
+rm -rf $home.new
+cp -R "$source" $home.new
+for jars in lib/rados-classes lib/fs-hooks; do
+  [ ! -d $home/$jars ] || cp -RT $home/$jars $home.new/$jars
+done
+chmod -R u=rwX,go=rX $home.new
+if [ -d $home ]; then
+  rm -f $home/installed
+  sh "$source/share/system/DEBIAN/prerm" upgrade
+  remove_system_files
+  rm -rf $home.old
+  mv $home $home.old
+fi
+mv $home.new $home
+rm -rf $home.old
+system_files $home | while read -r file; do
+  case $file in
+    etc/*) [ -e "/$file" ] || install -D -m 644 "$home/share/system/$file" "/$file" ;;
+    *.sh) install -D -m 755 "$home/share/system/$file" "/$file" ;;
+    *) install -D -m 644 "$home/share/system/$file" "/$file" ;;
+  esac
+done
+sh $home/share/system/DEBIAN/postinst configure
+sync -f $home
+cp $home/share/system/release $home/installed # 'spirula' reads the version here.
+echo "installed in $home"
