@@ -96,6 +96,18 @@ class LocalLinkTest {
     }
 
     @Test
+    void aProbeLeavesTheSessionAlone() {
+        List<Boolean> reached = new ArrayList<>();
+        deliver(receiver, Bytes.of("first"));
+
+        sender.messenger.probe(receiver.messenger.addrs().front(), reached::add);
+        deliver(receiver, Bytes.of("second"));
+
+        assertThat(reached).containsExactly(true);
+        assertThat(receiver.received).containsExactly(Bytes.of("first"), Bytes.of("second"));
+    }
+
+    @Test
     void knownChecksumsArriveWithTheData() {
         Bytes data = pooled();
         int[] sums = data.sums();

@@ -25,6 +25,7 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,6 +86,17 @@ public final class NettyTransport implements Transport {
             Throwable cause = future.cause();
             if (cause != null && !reactor.isAborted()) {
                 handler.closed(String.valueOf(cause.getMessage()), cause instanceof ConnectException);
+            }
+        });
+    }
+
+    @Override
+    public void probe(EntityAddr target, Consumer<Boolean> reached) {
+        Transport.super.probe(target, isReached -> {
+            if (reactor.isCurrent()) {
+                reached.accept(isReached);
+            } else { // If no socket can be created, Netty reports that on a thread of its own.
+                reactor.execute(() -> reached.accept(isReached));
             }
         });
     }

@@ -8,13 +8,16 @@ import io.spirula.common.msgr.PortRange;
 import io.spirula.common.types.EntityAddr;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the choice of the port to listen on. */
+/** Tests the choice of the port to listen on, and probes of ports. */
 class NettyTransportTest {
     private static final int BACKLOG = 1;
 
@@ -72,6 +75,27 @@ class NettyTransportTest {
             assertThatThrownBy(() -> listen(ports, 0))
                     .hasMessageContaining("cannot listen on 127.0.0.1: no free port from " + first + " to "
                             + (first + 2) + " (ms_bind_port_min, ms_bind_port_max)");
+        }
+    }
+
+    private boolean probe(int port) {
+        var reached = new CompletableFuture<Boolean>();
+        reactor.execute(() -> new NettyTransport(reactor, MessengerOptions.osd())
+                .probe(EntityAddr.msgr2("127.0.0.1", port, 0), reached::complete));
+        return reached.join();
+    }
+
+    @Test
+    void aProbeTellsAnOpenPortFromAClosedOneAndSendsNothing() throws IOException {
+        try (ServerSocket open = new ServerSocket(0, BACKLOG, InetAddress.getLoopbackAddress());
+                Socket closed = new Socket()) {
+            closed.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+
+            assertThat(probe(closed.getLocalPort())).isFalse();
+            assertThat(probe(open.getLocalPort())).isTrue();
+            try (Socket accepted = open.accept()) {
+                assertThat(accepted.getInputStream().read()).isEqualTo(-1);
+            }
         }
     }
 
