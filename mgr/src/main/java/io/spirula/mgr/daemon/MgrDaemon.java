@@ -78,6 +78,7 @@ import io.spirula.mgr.stats.PgMap;
 import io.spirula.mgr.status.DaemonConfigCommands;
 import io.spirula.mgr.status.FsStatusCommand;
 import io.spirula.mgr.status.ServiceCommands;
+import io.spirula.mgr.volumes.SnapScheduleModule;
 import io.spirula.mgr.volumes.VolumesModule;
 import io.spirula.mgr.webhook.WebhookModule;
 import java.time.Duration;
@@ -233,10 +234,11 @@ public final class MgrDaemon implements MonToMgrInterface {
                 "health_webhook", r -> new WebhookModule(store(), env.clients().webhook(), r, env.random()));
         modules.add("crash", r -> new CrashModule(store(), config, clock));
 
-        modules.add(
+        VolumesModule volumes = modules.add(
                 "volumes",
                 r -> new VolumesModule(
                         env.clients().subvolumes(), cluster, monitor, reports.pgMap(), context.monitorConfig(), r));
+        modules.add(MgrModuleNames.SNAP_SCHEDULE, r -> new SnapScheduleModule(volumes, store(), config, r));
         RbdBackend.RbdBackendFactory images = env.clients().images();
         RbdSupportModule rbd = images == null
                 ? null

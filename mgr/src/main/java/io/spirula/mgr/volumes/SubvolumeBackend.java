@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Asynchronous operations on CephFS subvolumes, for the module volumes. The futures may complete on any thread, and
@@ -54,6 +55,9 @@ public interface SubvolumeBackend {
      * queuing behind the volume's other jobs.
      */
     CompletableFuture<List<String>> paths(Volume volume, List<CommandInvocation> calls);
+
+    /** Runs blocking work on the snapshots of a directory, as one of the volume's jobs. */
+    <T> CompletableFuture<T> withSnapshots(Volume volume, String path, Function<SnapshotDirectory, T> work);
 
     /** Sends a command to an MDS without retrying, as {@code ceph tell} does. It bypasses the volume's job queue. */
     CompletableFuture<CommandHandlerResult> tell(MdsInfo daemon, Json command, Duration timeout);

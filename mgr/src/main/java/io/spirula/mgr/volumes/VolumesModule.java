@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -112,17 +113,10 @@ public final class VolumesModule implements ManagerModule {
             CommandInvocation call,
             Predicate<Map<String, String>> allowed,
             Consumer<CommandHandlerResult> reply) {
-        // The module works with all capabilities, so the sender's limit to some file systems is checked here.
         String volume = call.string(spec.prefix().equals("fs volume create") ? "name" : "vol_name");
-        MonCaps caps = call.sender().caps();
-        for (String name : List.of(volume, call.string("new_vol_name", volume))) {
-            if (spec.isWrite() && caps.allows("fs", "w")
-                    ? !caps.changesFileSystem(name)
-                    : !spec.prefix().equals("fs volume ls") && !caps.seesFileSystem(name)) {
-                reply.accept(CommandHandlerResult.refused(
-                        Errno.EPERM, "Permission denied: '" + CommandInvocation.shown(name) + "'"));
-                return;
-            }
+        if (!spec.prefix().equals("fs volume ls")) {
+            requireFileSystem(spec, call, volume);
+            requireFileSystem(spec, call, call.string("new_vol_name", volume));
         }
         if (!cluster.isActive()) {
             reply.accept(NOT_READY);
@@ -136,7 +130,16 @@ public final class VolumesModule implements ManagerModule {
                 reply);
     }
 
-    private static CommandHandlerResult refused(Throwable error) {
+    /** Checks the sender's limit to some file systems, because the module itself works with all capabilities. */
+    static void requireFileSystem(CommandSpec spec, CommandInvocation call, String name) {
+        MonCaps caps = call.sender().caps();
+        refuseIf(
+                spec.isWrite() && caps.allows("fs", "w") ? !caps.changesFileSystem(name) : !caps.seesFileSystem(name),
+                Errno.EPERM,
+                "Permission denied: '" + CommandInvocation.shown(name) + "'");
+    }
+
+    static CommandHandlerResult refused(Throwable error) {
         Throwable cause = Futures.cause(error);
         if (cause instanceof CommandException r) {
             return CommandHandlerResult.refused(r.errno(), CommandInvocation.shown(r.text()));
@@ -164,25 +167,43 @@ public final class VolumesModule implements ManagerModule {
                 int id = cluster.fsMap().idOf(name);
                 refuseIf(id == FsMap.NONE, Errno.ENOENT, "FS '" + name + "' not found");
                 MdsMap fs = cluster.fsMap().fileSystem(id);
-                if (connector == null) {
-                    throw new CommandException(
-                            Errno.EOPNOTSUPP, "this manager was started without a client of file systems");
-                }
-                refuseIf(
-                        fs.up().isEmpty(),
-                        Errno.EAGAIN,
-                        "FS '" + name + "' has no metadata server: start one, and try again");
-                yield moduleKey.created().thenCompose(v -> run(call, allowed, fs, volume(id)));
+                yield withClient(id, (client, volume) -> run(call, allowed, fs, client, volume));
             }
         };
     }
 
+    /** Starts work with the client of file systems. The future fails at once if the work could only wait. */
+    <T> CompletableFuture<T> withClient(
+            int id, BiFunction<SubvolumeBackend, SubvolumeBackend.Volume, CompletableFuture<T>> work) {
+        SubvolumeBackend.Volume volume = volume(id);
+        return CompletableFuture.completedFuture(id)
+                .thenCompose(same -> {
+                    MdsMap fs = cluster.fsMap().fileSystem(id);
+                    refuseIf(
+                            connector == null,
+                            Errno.EOPNOTSUPP,
+                            "this manager was started without a client of file systems");
+                    refuseIf(
+                            fs.up().isEmpty(),
+                            Errno.EAGAIN,
+                            "FS '" + fs.name() + "' has no metadata server: start one, and try again");
+                    return moduleKey.created();
+                })
+                .thenCompose(created -> {
+                    SubvolumeBackend client = subvolumes();
+                    if (client == null) {
+                        throw new CommandException(Errno.EAGAIN, NOT_READY.text());
+                    }
+                    return work.apply(client, volume);
+                });
+    }
+
     private CompletableFuture<CommandHandlerResult> run(
-            CommandInvocation call, Predicate<Map<String, String>> allowed, MdsMap fs, SubvolumeBackend.Volume volume) {
-        SubvolumeBackend client = subvolumes();
-        if (client == null) {
-            return CompletableFuture.completedFuture(NOT_READY);
-        }
+            CommandInvocation call,
+            Predicate<Map<String, String>> allowed,
+            MdsMap fs,
+            SubvolumeBackend client,
+            SubvolumeBackend.Volume volume) {
         return switch (call.prefix()) {
             case "fs volume info" ->
                 client.usage(volume)

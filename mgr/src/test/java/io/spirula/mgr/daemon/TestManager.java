@@ -40,6 +40,11 @@ public final class TestManager extends TestMonitor {
         this(store, isNew, new ManagerEnvironment(clients));
     }
 
+    /** Restarts a monitor from its store. The simulated time begins anew. */
+    public TestManager(KeyValueStore store, ModuleClientFactories clients) {
+        this(store, false, new ManagerEnvironment(clients));
+    }
+
     private TestManager(KeyValueStore store, boolean isNew, ManagerEnvironment environment) {
         super(store, isNew, environment.reactor, environment::createManager);
         this.environment = environment;

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -251,7 +252,7 @@ class VolumesTest extends MetadataServersFixture<TestManager> {
     }
 
     /** A volume with a single subvolume and an empty trash. */
-    private static final class OneSubvolume implements SubvolumeBackend {
+    static class OneSubvolume implements SubvolumeBackend {
         @Override
         public CompletableFuture<CommandHandlerResult> run(Volume volume, CommandInvocation call) {
             return CompletableFuture.completedFuture(CommandHandlerResult.text(""));
@@ -268,6 +269,11 @@ class VolumesTest extends MetadataServersFixture<TestManager> {
             return CompletableFuture.completedFuture(calls.stream()
                     .map(call -> call.string("group_name") + "/" + call.string("sub_name"))
                     .toList());
+        }
+
+        @Override
+        public <T> CompletableFuture<T> withSnapshots(Volume volume, String path, Function<SnapshotDirectory, T> work) {
+            return CompletableFuture.failedFuture(new CommandException(Errno.ENOENT, "there is no such directory"));
         }
 
         /** Answers with the command. */

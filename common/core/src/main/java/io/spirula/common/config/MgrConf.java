@@ -101,6 +101,10 @@ public final class MgrConf {
     public static final Setting<Long> MGR_RBD_SUPPORT_MAX_CONCURRENT_SNAP_CREATE = ALL.integer(
                     "mgr/rbd_support/max_concurrent_snap_create", INT, 10)
             .about("number of scheduled mirror snapshots that are created at a time");
+    public static final Setting<Boolean> MGR_SNAP_SCHEDULE_ALLOW_M_GRANULARITY = ALL.bool(
+                    "mgr/snap_schedule/allow_m_granularity", false)
+            .flags("runtime")
+            .about("accept minutes (m) in new schedules and retentions of CephFS snapshots");
     public static final Setting<Duration> MGR_CERTIFICATE_WARN_PERIOD = ALL.seconds(
                     "mgr_certificate_warn_period", SECS, 1_209_600)
             .services("mgr")

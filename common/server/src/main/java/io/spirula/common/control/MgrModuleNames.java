@@ -22,8 +22,12 @@ public final class MgrModuleNames {
     /** The module that serves metrics. */
     public static final String PROMETHEUS = "prometheus";
 
+    /** The module that takes scheduled snapshots of CephFS directories. */
+    public static final String SNAP_SCHEDULE = "snap_schedule";
+
     /** The modules that can be enabled in addition. */
-    public static final List<String> OPTIONAL = List.of("dashboard", "iostat", "nfs", PROMETHEUS, "restful");
+    public static final List<String> OPTIONAL =
+            List.of("dashboard", "iostat", "nfs", PROMETHEUS, "restful", SNAP_SCHEDULE);
 
     /** Maps a command prefix to the manager module that implements the command. */
     private static final TreeMap<String, String> BY_WORDS = new TreeMap<>(Map.ofEntries(
@@ -41,7 +45,7 @@ public final class MgrModuleNames {
             Map.entry("fs clone", "volumes"),
             Map.entry("fs perf", "stats"),
             Map.entry("fs quiesce", "volumes"),
-            Map.entry("fs snap-schedule", "snap_schedule"),
+            Map.entry("fs snap-schedule", SNAP_SCHEDULE),
             Map.entry("fs snapshot mirror", "mirroring"),
             Map.entry("fs status", "status"),
             Map.entry("fs subvolume", "volumes"),

@@ -197,7 +197,7 @@ class CommandArgumentsTest {
                 CommandSpec spec = CommandSpec.parse(columns[4], "", "", "", Integer.parseInt(columns[2]));
                 String words =
                         columns[3].startsWith("handler ") ? columns[3].substring("handler ".length()) : spec.prefix();
-                Set<String> constants = words.matches("fs (volume|subvolume|clone|quiesce).*")
+                Set<String> constants = words.matches("fs (volume|subvolume|clone|quiesce|snap-schedule).*")
                         ? ofVolumes
                         : constantsAfter(text -> yields(text, words));
                 if (columns[3].startsWith("handler") || !constants.isEmpty() && spec.isForManager()) {

@@ -3,6 +3,7 @@ package io.spirula.mgr.volumes.client;
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.SortedCollections;
 import io.spirula.common.message.cephfs.CapBits;
 import io.spirula.common.message.cephfs.ClientReply;
@@ -18,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -220,6 +222,14 @@ public record CephFsDirectory(MdsClient client, String path, InodeStat stat, Fil
 
     void makeSnapshot(String name) {
         change(MdsOp.MKSNAP, RequestArgs.NONE, snapshot(name), FilePath.NONE);
+    }
+
+    /** Takes a snapshot with metadata. Ceph: SnapPayload. */
+    void makeSnapshot(String name, Map<Bytes, Bytes> metadata) {
+        Bytes payload = new Encoder()
+                .struct(1, 1, out -> out.map(metadata, (key, o) -> o.bytes(key), (value, o) -> o.bytes(value)))
+                .toBytes();
+        client.call(client.request(MdsOp.MKSNAP, RequestArgs.NONE, snapshot(name), FilePath.NONE, payload));
     }
 
     void removeSnapshot(String name) {

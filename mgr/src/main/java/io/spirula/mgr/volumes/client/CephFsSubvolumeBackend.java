@@ -14,6 +14,7 @@ import io.spirula.common.mgrlink.SubvolumeLocation;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.Rados;
 import io.spirula.mgr.client.ClientRuntime;
+import io.spirula.mgr.volumes.SnapshotDirectory;
 import io.spirula.mgr.volumes.SubvolumeBackend;
 import java.time.Duration;
 import java.util.HashMap;
@@ -109,6 +110,11 @@ public final class CephFsSubvolumeBackend implements SubvolumeBackend {
                             .path())
                     .toList();
         });
+    }
+
+    @Override
+    public <T> CompletableFuture<T> withSnapshots(Volume volume, String path, Function<SnapshotDirectory, T> work) {
+        return job(volume, client -> work.apply(CephFsSnapshotDirectory.of(client, path)));
     }
 
     @Override

@@ -319,7 +319,12 @@ record SubvolumeCommand(VolumeDirectoryTree tree, CommandInvocation call, String
     }
 
     private String snapshotMetadata() {
-        return "user.snapshot." + call.string("snap_name") + "/";
+        return snapshotMetadata(call.string("snap_name"));
+    }
+
+    /** Returns the prefix of the extended attributes with a snapshot's custom metadata. */
+    static String snapshotMetadata(String snapshot) {
+        return "user.snapshot." + snapshot + "/";
     }
 
     private void removeSnapshot() {

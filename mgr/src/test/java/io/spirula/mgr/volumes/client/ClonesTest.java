@@ -32,6 +32,7 @@ import io.spirula.mds.state.Inode;
 import io.spirula.mds.store.OmapTable;
 import io.spirula.mgr.client.ClientRuntime;
 import io.spirula.mgr.daemon.MgrDaemon;
+import io.spirula.mgr.volumes.SnapshotDirectory;
 import io.spirula.mgr.volumes.SubvolumeBackend;
 import io.spirula.testing.rados.RadosCluster;
 import java.nio.file.Path;
@@ -144,6 +145,24 @@ class ClonesTest {
             rados.monCommand(json("config rm", "who", "client", "name", "ms_client_mode"))
                     .orThrow();
         }
+    }
+
+    @Test
+    void aScheduleKnowsItsSnapshotsAndSparesThoseThatClonesOrARemovalKeep() {
+        snapshotWithFile(MIB);
+        beginClone("copy");
+        String path = subvolume("source").path();
+        SnapshotDirectory snapshots = CephFsSnapshotDirectory.of(client, path);
+        snapshots.create("own");
+        assertThat(snapshots.list()).isEqualTo(Map.of("own", true, "s", false));
+
+        assertThat(snapshots.remove("s")).isFalse();
+        finish();
+        assertThat(snapshots.remove("s")).isTrue();
+
+        subvolume("source")
+                .rename(Path.of(sourceData().path()).getFileName().toString(), subvolume("source"), ".removed");
+        assertThatThrownBy(() -> CephFsSnapshotDirectory.of(client, path)).hasMessageContaining("removed");
     }
 
     @Test
