@@ -32,10 +32,10 @@
     <resources>
       <resource><directory>src/main/resources</directory></resource>
       <resource>
-        <!-- The console shows each failed health check with its entry in the runbook. -->
-        <directory>../docs/operate</directory>
-        <includes><include>health-checks.md</include></includes>
-        <targetPath>io/spirula/console/site</targetPath>
+        <!-- The console shows each failed health check with its entry in the runbook, and links to the guides. -->
+        <directory>../docs</directory>
+        <includes><include>operate/*.md</include><include>use/*.md</include><include>reference/*.md</include></includes>
+        <targetPath>io/spirula/console/site/docs</targetPath>
       </resource>
     </resources>
   </build>

@@ -37,6 +37,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -91,7 +92,26 @@ public final class CrashModule implements ManagerModule {
         return new CommandHandlerResult(errno, text, Bytes.EMPTY, false);
     }
 
+    /** The main facts of a crash report. Its message is one short line. */
+    public record Summary(String id, String daemon, Instant time, String message) {}
+
+    /** Returns the crashes that nobody has archived, the oldest first. */
+    public static List<Summary> unarchived(ModuleConfigKeyStore keys) {
+        return all(keys).values().stream()
+                .filter(CrashModule::isNew)
+                .map(crash -> new Summary(
+                        text(crash, ID),
+                        CommandInvocation.shown(text(crash, "entity_name")),
+                        time(crash).orElse(Instant.EPOCH),
+                        CommandInvocation.shown(text(crash, "assert_msg").replaceFirst("(?s)\n.*", ""))))
+                .toList();
+    }
+
     private Map<String, ObjectNode> all() {
+        return all(keys);
+    }
+
+    private static Map<String, ObjectNode> all(ModuleConfigKeyStore keys) {
         Map<String, ObjectNode> all = new TreeMap<>();
         keys.scan(KEYS, (key, value) -> {
             try {
@@ -290,10 +310,14 @@ public final class CrashModule implements ManagerModule {
     }
 
     private Duration age(ObjectNode crash) {
+        return time(crash).map(time -> Duration.between(time, clock.now())).orElse(Duration.ZERO);
+    }
+
+    private static Optional<Instant> time(ObjectNode crash) {
         try {
-            return Duration.between(Instant.parse(text(crash, "timestamp").replace("Z", "") + "Z"), clock.now());
+            return Optional.of(Instant.parse(text(crash, "timestamp").replace("Z", "") + "Z"));
         } catch (DateTimeException e) {
-            return Duration.ZERO;
+            return Optional.empty();
         }
     }
 

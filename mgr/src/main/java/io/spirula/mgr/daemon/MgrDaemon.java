@@ -249,7 +249,8 @@ public final class MgrDaemon implements MonToMgrInterface {
         RbdModuleConnection connection = rbd == null ? null : rbd.connection();
         modules.add(
                 "dashboard",
-                r -> new DashboardModule(cluster, monitor, reports, progress, connection, config, r, env.random()));
+                r -> new DashboardModule(
+                        cluster, monitor, reports, progress, gateways::snapshot, connection, config, r, env.random()));
         return modules.add(
                 MgrModuleNames.PROMETHEUS,
                 r -> new PrometheusModule(

@@ -20,6 +20,8 @@ import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.cluster.ModuleConfigKeyStore;
 import io.spirula.mgr.dashboard.account.DashboardUserCommands;
 import io.spirula.mgr.dashboard.account.DashboardUserStore;
+import io.spirula.mgr.device.DeviceInventory;
+import io.spirula.mgr.gateway.GatewaySnapshot;
 import io.spirula.mgr.health.CertificateExpiry;
 import io.spirula.mgr.module.ManagerCommandDispatcher;
 import io.spirula.mgr.module.ManagerModule;
@@ -34,6 +36,7 @@ import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +53,7 @@ public final class DashboardModule implements ManagerModule {
     private final ModuleConfigKeyStore store;
     private final DaemonReports reports;
     private final ProgressTracker progress;
+    private final Supplier<GatewaySnapshot> gateways;
     private final @Nullable RbdModuleConnection images;
     private final Config config;
     private final Reactor reactor;
@@ -79,6 +83,7 @@ public final class DashboardModule implements ManagerModule {
             LocalMonitorClient monitor,
             DaemonReports reports,
             ProgressTracker progress,
+            Supplier<GatewaySnapshot> gateways,
             @Nullable RbdModuleConnection images,
             Config config,
             Reactor reactor,
@@ -87,6 +92,7 @@ public final class DashboardModule implements ManagerModule {
         this.monitor = monitor;
         this.reports = reports;
         this.progress = progress;
+        this.gateways = gateways;
         this.images = images;
         this.config = config;
         this.reactor = reactor;
@@ -193,13 +199,15 @@ public final class DashboardModule implements ManagerModule {
         new UserRoutes(access, accounts).register(routes);
         new CommandRoute(access).register(routes);
         ReadBalanceScore balance = new ReadBalanceScore();
-        new HealthRoutes(access, pgMap, progress, balance, hosts, history, reactor.clock()).register(routes);
-        new OsdRoutes(access, pgMap).register(routes);
+        new HealthRoutes(access, pgMap, progress, balance, hosts, history, gateways, reactor.clock()).register(routes);
+        AdviceRoutes advice = new AdviceRoutes(access, store, pgMap, gateways, config);
+        advice.register(routes);
+        new OsdRoutes(access, pgMap, new DeviceInventory(cluster, reports.smart(), reactor.clock())).register(routes);
         new PoolRoutes(access, pgMap, balance).register(routes);
         new FsRoutes(access, new FsStatusCommand(cluster, pgMap, reports.mdsCounters())).register(routes);
         new RgwRoutes(access, reports.services()).register(routes);
         proxy = new S3Proxy(reactor.clock());
-        new RgwProxyRoutes(access, store, proxy, settings.tls()).register(routes);
+        new RgwProxyRoutes(access, store, proxy, advice::evidence, settings.tls()).register(routes);
         new HostAndConfigRoutes(access, hosts).register(routes);
         new SubvolumeRoutes(access).register(routes);
         if (images != null) {

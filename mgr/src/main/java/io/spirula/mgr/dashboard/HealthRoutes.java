@@ -30,6 +30,8 @@ import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.stats.StoreStatfs;
 import io.spirula.crush.CrushDump;
 import io.spirula.mgr.dashboard.account.Role.SecurityScope;
+import io.spirula.mgr.gateway.GatewaySnapshot;
+import io.spirula.mgr.gateway.KnownGateway;
 import io.spirula.mgr.progress.ProgressTracker;
 import io.spirula.mgr.stats.PgMap;
 import java.time.Duration;
@@ -37,6 +39,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -51,6 +54,7 @@ record HealthRoutes(
         ReadBalanceScore balance,
         HostInventory hosts,
         MetricsHistory history,
+        Supplier<GatewaySnapshot> gateways,
         Clock clock) {
     private static final int LOG_LINES = 30;
     private static final int MAX_LOG_LINES = 1000;
@@ -214,13 +218,16 @@ record HealthRoutes(
 
     /** Returns the JSON fields that {@code /api/health/minimal} and {@code /api/health/full} have in common. */
     private Json shared() {
+        List<KnownGateway> known = gateways.get().gateways();
+        long up = known.stream().filter(KnownGateway::up).count();
         return Json.object()
                 .put("fs_map", fsMap())
                 .put("scrub_status", scrubs())
                 .put("pg_info", pgInfo())
                 .put("client_perf", rates())
                 .put("hosts", hosts.daemons().size())
-                .put("rgw", 0)
+                .put("rgw", up)
+                .put("gateways", Json.object().put("up", up).put("total", known.size()))
                 .put("iscsi_daemons", Json.object().put("up", 0).put("down", 0));
     }
 

@@ -13,9 +13,13 @@ import io.spirula.common.command.Json;
 import io.spirula.common.control.ClusterMapJson;
 import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.control.OsdIdParser;
+import io.spirula.common.device.SmartReport;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.maps.OsdMapFlag;
+import io.spirula.common.maps.OsdState;
 import io.spirula.common.maps.OsdTree;
+import io.spirula.common.maps.UpActing;
 import io.spirula.common.mgrlink.MonitorStateSnapshot;
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.PgState;
@@ -26,19 +30,23 @@ import io.spirula.common.types.PgId;
 import io.spirula.crush.Bucket;
 import io.spirula.crush.CrushTree;
 import io.spirula.mgr.dashboard.account.Role.SecurityScope;
+import io.spirula.mgr.device.Device;
+import io.spirula.mgr.device.DeviceInventory;
 import io.spirula.mgr.osd.OsdDf;
 import io.spirula.mgr.osd.OsdSafetyCommands;
 import io.spirula.mgr.stats.PgMap;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The REST endpoints for OSDs and placement groups. Source: dashboard/controllers/osd.py. */
-record OsdRoutes(HttpToManagerBridge manager, PgMap pgMap) {
+record OsdRoutes(HttpToManagerBridge manager, PgMap pgMap, DeviceInventory devices) {
     private static final Set<String> MARKS = Set.of("out", "in", "down", "lost");
     private static final int MAX_PGS = 1000;
     private static final RouteParameter ID = RouteParameter.required("svc_id", INTEGER, "the number of an OSD");
@@ -65,12 +73,17 @@ record OsdRoutes(HttpToManagerBridge manager, PgMap pgMap) {
                 .required("weight", NUMBER, "from 0 to 1");
         osd.put(one + "/crush_weight", "Changes an OSD's weight in the CRUSH map", this::setCrushWeight, ID)
                 .required("weight", NUMBER, "usually the size of the disk in TiB");
-        osd.get(one + "/devices", "Lists the devices of an OSD", c -> List.of(), ID);
-        osd.get(one + "/smart", "Returns an OSD's SMART data, which Spirula does not read", c -> Json.object(), ID);
+        osd.get(one + "/devices", "Lists the devices of an OSD", c -> Json.list(devicesOf(c), Device::json), ID);
+        osd.get(one + "/smart", "Returns smartctl's output for each device of an OSD", this::smart, ID);
+        osd.get(
+                "/api/device",
+                "Lists the OSDs' disks with their health",
+                _ -> Json.list(manager.read(devices::list), Device::json));
         osd.get("/api/pg", "Lists placement groups", this::listPgs)
                 .optional("state", STRING, "only PGs whose state contains this word; !clean for those without it")
                 .optional("pool", INTEGER, "only PGs of the pool with this id")
-                .optional("osd", INTEGER, "only PGs whose acting set has this OSD")
+                .optional(
+                        "osd", INTEGER, "only PGs whose acting set has this OSD, or would have it if it were up and in")
                 .optional("offset", INTEGER, "the number of PGs to skip")
                 .optional("limit", INTEGER, "the highest number of PGs; 100 by default");
     }
@@ -197,6 +210,21 @@ record OsdRoutes(HttpToManagerBridge manager, PgMap pgMap) {
                 .put("operational_status", "unmanaged");
     }
 
+    private List<Device> devicesOf(ApiCall call) {
+        String name = "osd." + call.integer("svc_id", -1);
+        return manager.read(devices::list).stream()
+                .filter(device -> device.daemons().contains(name))
+                .toList();
+    }
+
+    private Json smart(ApiCall call) {
+        Json all = Json.object();
+        devicesOf(call).stream()
+                .filter(device -> !device.output().isEmpty())
+                .forEach(device -> all.put(device.id(), SmartReport.tree(device.output())));
+        return all;
+    }
+
     private @Nullable Object setClass(ApiCall call) {
         List<String> ids = List.of(Long.toString(call.integer("svc_id", -1)));
         manager.change(call, "osd crush rm-device-class", "ids", ids);
@@ -241,12 +269,13 @@ record OsdRoutes(HttpToManagerBridge manager, PgMap pgMap) {
         if (offset < 0 || limit < 1 || limit > MAX_PGS) {
             throw ApiError.badRequest("'offset' must not be negative, and 'limit' from 1 to " + MAX_PGS);
         }
+        Set<PgId> ofDownOsd = pgsIfDown(manager.state().osdMap(), call.integer("osd", -1));
         return manager.read(() -> {
             List<Object> page = new ArrayList<>();
             long found = 0;
             for (Map.Entry<PgId, PgStats> e : pgMap.pgStats().entrySet()) {
                 if ((mask == 0 || (e.getValue().state() & mask) != 0 != without)
-                        && isSelected(call, e.getKey(), e.getValue())) {
+                        && isSelected(call, e.getKey(), e.getValue(), ofDownOsd)) {
                     if (found >= offset && page.size() < limit) {
                         page.add(pgJson(e.getKey(), e.getValue()));
                     }
@@ -257,9 +286,30 @@ record OsdRoutes(HttpToManagerBridge manager, PgMap pgMap) {
         });
     }
 
-    private static boolean isSelected(ApiCall call, PgId pg, PgStats stats) {
+    /** Returns the PGs that CRUSH places on an OSD that is down, as if it were in. No acting set names such an OSD. */
+    private static Set<PgId> pgsIfDown(OsdMap map, long number) {
+        int osd = (int) number;
+        if (osd != number || !map.exists(osd) || map.isUp(osd)) {
+            return Set.of();
+        }
+        List<OsdMapEntry> rows = new ArrayList<>(map.osds());
+        rows.set(osd, map.isIn(osd) ? map.osd(osd) : map.osd(osd).withWeight(OsdMapEntry.IN));
+        rows.set(osd, rows.get(osd).withState(map.osd(osd).state() | OsdState.UP));
+        OsdMap restored = map.toBuilder().osds(rows).build();
+        Set<PgId> pgs = new HashSet<>();
+        for (long pool : map.pools().keySet()) {
+            List<UpActing> mappings = restored.poolToUpActing(pool);
+            IntStream.range(0, mappings.size())
+                    .filter(seed -> mappings.get(seed).up().contains(osd))
+                    .forEach(seed -> pgs.add(new PgId(pool, seed)));
+        }
+        return pgs;
+    }
+
+    private static boolean isSelected(ApiCall call, PgId pg, PgStats stats, Set<PgId> ofDownOsd) {
         return call.integer("pool", pg.pool()) == pg.pool()
                 && (!call.has("osd")
+                        || ofDownOsd.contains(pg)
                         || stats.mapping().acting().stream().anyMatch(osd -> osd == call.integer("osd", -1)));
     }
 

@@ -15,15 +15,14 @@ import io.spirula.common.control.PoolSpaceUsage;
 import io.spirula.common.control.ReadBalanceScore;
 import io.spirula.common.maps.CrushDumpFormatterAdapter;
 import io.spirula.common.maps.OsdMap;
-import io.spirula.common.maps.UpActing;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.types.Errno;
-import io.spirula.common.types.PgId;
 import io.spirula.crush.CrushDump;
 import io.spirula.crush.CrushMap;
+import io.spirula.mgr.advice.PoolLayouts;
 import io.spirula.mgr.dashboard.account.Role.SecurityScope;
 import io.spirula.mgr.stats.PgMap;
 import java.util.ArrayList;
@@ -193,18 +192,9 @@ record PoolRoutes(HttpToManagerBridge manager, PgMap pgMap, ReadBalanceScore bal
         return manager.read(() -> {
             Json pool = pool(map, id, call).put("configuration", List.of());
             return call.flag("stats") && call.text("attrs").isEmpty()
-                    ? pool.put("placed_size", placedSize(map, id))
+                    ? pool.put("placed_size", new PoolLayouts(map, false).placed(Objects.requireNonNull(map.pool(id))))
                     : pool;
         });
-    }
-
-    /**
-     * Returns the number of OSDs, up or down, that the CRUSH rule finds for a pool's first PG. Ceph lacks this field.
-     */
-    private static long placedSize(OsdMap map, long id) {
-        return map.pgToRawOsds(new PgId(id, 0)).stream()
-                .filter(osd -> osd != UpActing.NONE)
-                .count();
     }
 
     /** Returns a rule as {@code osd crush rule dump} prints it. */

@@ -29,8 +29,10 @@ const create = () => formDialog({
   done: 'Created the file system.',
 });
 
-const destroy = name => deleteDialog({
-  kind: 'file system', name, text: 'Its pools are deleted with all files. This cannot be undone.',
+const destroy = ({ name, clients, pools }) => deleteDialog({
+  kind: 'file system', name,
+  text: `Its pools (${pools.map(pool => pool.name).join(', ')}) are deleted with all files, subvolumes and snapshots. `
+    + `${clients > 0 ? `It is mounted by ${plural(clients, 'client')}. ` : ''}This cannot be undone.`,
   run: () => remove(url`api/cephfs/remove/${name}`), next: '#/file-systems',
 });
 
@@ -69,7 +71,7 @@ export const fileSystem = {
     heading(name, {
       trail: [[TITLE, '#/file-systems']],
       note: plural(clients, 'client'),
-      actions: may('cephfs', 'delete') && button('Delete', () => destroy(name), { icon: 'trash' }),
+      actions: may('cephfs', 'delete') && button('Delete', () => destroy({ name, clients, pools }), { icon: 'trash' }),
     }),
     ranks.some(rank => rank.state === 'active') && h(Subvolumes, { volume: name, group: query.get('group') ?? '' }),
     table({

@@ -4,7 +4,9 @@ import { bytes, count, milliseconds, percent, plural } from '../ui/format.js';
 import { table } from '../ui/table.js';
 import { h, useState } from '../ui/view.js';
 import { badge, button, card, columns, facts, figures, fill, heading, link } from '../ui/widgets.js';
+import { diskTable } from './disks.js';
 import { changeWeight, editFlags, maintenanceFlags, markActions, reweight, scrub } from './osd-actions.js';
+import { problemCard } from './problems.js';
 
 const TITLE = 'Hosts and OSDs';
 const TRAIL = [[TITLE, '#/osds']];
@@ -82,7 +84,7 @@ function Tree({ nodes }) {
       { title: 'Class', value: node => node.device_class, minor: true },
       { title: 'Used', value: node => node.utilization / 100, format: percent, cell: used },
       { title: 'Free', value: node => 1024 * node.kb_avail, format: bytes, numeric: true, minor: true },
-      { title: 'PGs', value: node => (isOsd(node) ? node.pgs : null), numeric: true, minor: true },
+      { title: 'PGs', value: node => (node.status === 'up' ? node.pgs : null), numeric: true, minor: true },
       { title: 'Latency', value: latency, format: milliseconds, numeric: true, minor: true },
     ],
     actions: may('osd', 'update') && (node => node.type !== 'root' && markActions(node)),
@@ -127,8 +129,12 @@ export const crushBucket = {
 
 export const osd = {
   path: '/osds/:id', title: 'OSD', scope: 'osd',
-  load: ({ params: { id } }) => Promise.all([loadTree().then(all => find(all, `osd.${id}`)), get(url`api/osd/${id}`)]),
-  view: ({ data: [node, { osd_map: entry, osd_metadata: metadata }] }) => [
+  load: ({ params: { id } }) => Promise.all([
+    loadTree().then(all => find(all, `osd.${id}`)),
+    ...[url`osd/${id}`, url`osd/${id}/devices`, url`pg?osd=${id}&limit=1`, url`health/problems?osd=${id}`]
+      .map(path => get(`api/${path}`)),
+  ]),
+  view: ({ data: [node, { osd_map: entry, osd_metadata: metadata }, devices, pgs, { problems }] }) => [
     heading(node.name, {
       trail: TRAIL,
       actions: may('osd', 'update') && [
@@ -139,10 +145,12 @@ export const osd = {
       ],
     }),
     figures([
-      ...usage(node),
-      ['PGs', count(node.pgs), link(`#/pgs?osd=${node.id}`, 'List them')],
+      ...(node.kb > 0 ? usage(node) : usage(node).slice(0, 1)),
+      [node.status === 'up' ? 'PGs' : 'PGs that belong on it', count(pgs.total), link(`#/pgs?osd=${node.id}`, 'List them')],
       node.status === 'up' && ['Commit latency', milliseconds(latency(node) ?? 0)],
     ]),
+    problems.map(problem => problemCard(problem)),
+    devices.length > 0 && diskTable(devices),
     columns(
       card('Placement', facts([
         ...node.ancestors.map(one => [`CRUSH ${one.type}`, nodeLink(one)]),

@@ -3,24 +3,46 @@ import { chart } from '../ui/chart.js';
 import { bytes, count, duration, milliseconds, operations, plural, rate } from '../ui/format.js';
 import { h } from '../ui/view.js';
 import { card, columns, figures, fill, heading, link, progress } from '../ui/widgets.js';
-import { healthy, severity } from './health.js';
+import { healthy } from './health.js';
+import { problemCard } from './problems.js';
+
+const PROBLEMS_MAX = 10;
 
 export const overview = {
   path: '/overview', title: 'Overview', group: 'Cluster', icon: 'speedometer2', scope: 'monitor',
-  load: () => Promise.all([get('api/health/minimal'), get('api/task'), get('api/history?points=240')]),
-  view: ({ data: [status, { executing_tasks: tasks }, history] }) => [
+  load: () => Promise.all(['health/minimal', 'health/problems', 'task', 'history?points=240', 'health/usable_space']
+    .map(path => get(`api/${path}`))),
+  view: ({ data: [status, found, { executing_tasks: tasks }, history, usable] }) => [
     heading('Overview'),
-    problems(status.health.checks.filter(check => !check.muted)),
-    totals(status),
+    problems(found),
+    totals(status, usable),
     tasks.length > 0 && card('Recovery and tasks', tasks.map(task),
       `Recovering ${rate(status.client_perf.recovering_bytes_per_sec)}`),
     charts(history),
   ],
 };
 
-const problems = checks => (checks.length === 0 ? healthy() : card(plural(checks.length, 'failed health check'),
-  checks.map(check => h('p.mb-2', {}, severity(check.severity), ' ', check.summary.message)),
-  link('#/health', 'What to do')));
+function problems({ problems: all, total }) {
+  const shown = all.filter(problem => !problem.muted).slice(0, PROBLEMS_MAX);
+  return [
+    all.every(problem => problem.severity === 'HEALTH_OK' && !problem.muted) && healthy(),
+    shown.map(problem => problemCard(problem)),
+    total > shown.length && h('p', {}, link('#/health', `${plural(total - shown.length, 'more problem')}`
+      + `${all.some(problem => problem.muted) ? ', muted ones included' : ''}`)),
+  ];
+}
+
+/** Returns the figure for free space. It depends on a pool's layout, and the fullest pool's comes first. */
+function freeSpace([main, ...others], raw) {
+  const used = fill(raw.total_used_raw_bytes / (raw.total_bytes || 1), 'Used capacity');
+  if (!main) {
+    return ['Raw space free', bytes(raw.total_avail_bytes), used];
+  }
+  return ['Usable space', bytes(main.bytes), [
+    [`with ${main.layout}`, ...others.slice(0, 2).map(one => `or ${bytes(one.bytes)} with ${one.layout}`)].join(', '),
+    h('div', {}, `${bytes(raw.total_avail_bytes)} of ${bytes(raw.total_bytes)} raw free`), used,
+  ]];
+}
 
 function task({ name, progress: done, remaining_seconds: remaining }) {
   const title = name.replace('progress/', '');
@@ -30,18 +52,19 @@ function task({ name, progress: done, remaining_seconds: remaining }) {
     progress(done / 100, title));
 }
 
-function totals({ osd_map: { osds }, df: { stats: space }, pg_info: pgs, mon_status: mons, pools, mgr_map: mgr }) {
+function totals(status, usable) {
+  const { osd_map: { osds }, df, pg_info: pgs, mon_status: mons, pools, mgr_map: mgr, gateways } = status;
   const pgsWith = word =>
     count(Object.entries(pgs.statuses).reduce((sum, [state, number]) => sum + (state.includes(word) ? number : 0), 0));
   const missing = pgs.object_stats.num_objects_degraded;
   return figures([
-    [`Free of ${bytes(space.total_bytes)}`, bytes(space.total_avail_bytes),
-      fill(space.total_used_raw_bytes / (space.total_bytes || 1), 'Used capacity')],
+    freeSpace(usable, df.stats),
     ['OSDs up', `${osds.filter(osd => osd.up).length} of ${osds.length}`, `${osds.filter(osd => osd.in).length} in`],
     ['PGs clean', `${pgsWith('clean')} of ${pgsWith('')}`, `in ${plural(pools.length, 'pool')}`],
     ['Objects', count(pgs.object_stats.num_objects),
       missing === 0 ? 'all have their copies' : `${plural(missing, 'copy', 'copies')} missing`],
     ['Monitors', `${mons.quorum.length} of ${mons.monmap.mons.length}`, `in quorum; manager ${mgr.active_name}`],
+    gateways.total > 0 && ['Gateways up', `${gateways.up} of ${gateways.total}`, link('#/gateways', 'List them')],
   ]);
 }
 

@@ -1,5 +1,8 @@
 import { accounts } from './accounts.js';
+import { disks } from './disks.js';
+import { guide } from './documents.js';
 import { fileSystem, fileSystems } from './file-systems.js';
+import { gateways } from './gateways.js';
 import { health } from './health.js';
 import { image, images } from './images.js';
 import { log } from './log.js';
@@ -17,7 +20,9 @@ const live = page => ({ periodMs: 5000, ...page });
 
 /** Pages that run commands are not live, because the audit log records each command. */
 export const pages = [
-  ...[overview, health, osds, osd, crushBucket, monitors, pools, pool, pgs, images, image, fileSystems].map(live),
-  pg, fileSystem, subvolume,
+  ...[
+    overview, health, osds, osd, crushBucket, disks, monitors, gateways, pools, pool, pgs, images, image, fileSystems,
+  ].map(live),
+  pg, fileSystem, subvolume, guide,
 ];
 export const administrationPages = [options, live(log), accounts];

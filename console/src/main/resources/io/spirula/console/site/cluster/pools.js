@@ -3,11 +3,11 @@ import { may } from '../session.js';
 import { bytes, count, operations, percent, plural, rate } from '../ui/format.js';
 import { table } from '../ui/table.js';
 import { h } from '../ui/view.js';
-import { button, card, columns, facts, figures, fill, heading, link, notice } from '../ui/widgets.js';
+import { button, card, columns, facts, figures, fill, heading, link, notice, wordsOf } from '../ui/widgets.js';
 import { stateCounts } from './pgs.js';
 import { changePlacement, createPool, deletePool, editPool, placementWarning } from './pool-actions.js';
 
-export const poolLink = name => link(url`#/pools/${name}`, name);
+export const poolLink = name => link(url`#/pools/${name}`, wordsOf(name));
 const used = one => fill(one.stats.percent_used.latest, `Use of ${one.pool_name}`);
 const redundancy = one =>
   (one.type === 'erasure' ? `EC ${one.erasure_code_profile}` : plural(one.size, 'copy', 'copies'));
@@ -26,8 +26,8 @@ export const pools = {
         { title: 'Name', value: one => one.pool_name, cell: one => poolLink(one.pool_name), wrap: true },
         { title: 'Redundancy', value: redundancy, minor: true },
         { title: 'Application', value: one => one.application_metadata.join(', '), minor: true },
-        { title: 'Objects', value: one => one.stats.objects.latest, format: count, numeric: true, minor: true },
         { title: 'Stored', value: one => one.stats.stored.latest, format: bytes, numeric: true },
+        { title: 'Usable', value: one => one.stats.max_avail.latest, format: bytes, numeric: true, minor: true },
         { title: 'Used', value: one => one.stats.percent_used.latest, format: percent, cell: used },
         { title: 'Read', value: one => one.stats.rd_bytes.rate, format: rate, numeric: true, minor: true },
         { title: 'Written', value: one => one.stats.wr_bytes.rate, format: rate, numeric: true, minor: true },
@@ -58,13 +58,13 @@ export const pool = {
       trail: [['Pools', '#/pools']],
       actions: may('pool', 'update') && [
         button('Edit', () => editPool(data), { icon: 'pencil' }),
-        button('Delete', () => deletePool(name), { icon: 'trash' }),
+        button('Delete', () => deletePool(data), { icon: 'trash' }),
       ],
     }),
     placementWarning(data) && notice('warning', placementWarning(data)),
     figures([
       ['Stored', bytes(stats.stored.latest), plural(stats.objects.latest, 'object')],
-      ['Free', bytes(stats.max_avail.latest), used(data)],
+      ['Usable space', bytes(stats.max_avail.latest), used(data)],
       ['Read', rate(stats.rd_bytes.rate), operations(stats.rd.rate)],
       ['Written', rate(stats.wr_bytes.rate), operations(stats.wr.rate)],
     ]),

@@ -21,6 +21,7 @@ async function forecast({ title, words, run }) {
   const warnings = [
     warning('danger', effects.inactive_pgs, 'would stop serving'),
     warning('warning', effects.less_redundant_pgs, 'would lose redundancy'),
+    warning('warning', effects.unplaced_pgs, 'could not regain full redundancy, because too few OSDs or hosts remain'),
     warning('warning', effects.unknown_pgs, 'could not be counted for lack of a report'),
     fullest?.fill_then >= limits.backfillfull_ratio
       ? notice('danger', `The data would not fit: osd.${fullest.osd} would pass the backfillfull ratio.`)

@@ -1,13 +1,14 @@
 // The gateway's users, with their keys and quotas.
 import { get, url } from '../api.js';
 import { navigate } from '../router.js';
-import { may } from '../session.js';
+import { may, session } from '../session.js';
 import { deleteDialog, formDialog, showDialog } from '../ui/dialog.js';
 import { bytes, count } from '../ui/format.js';
 import { table } from '../ui/table.js';
 import { h } from '../ui/view.js';
 import { badge, button, columns, figures, heading, link, notice } from '../ui/widgets.js';
 import { bucketTable, fromStatistics } from './buckets.js';
+import { consoleKeyOf, useKey } from './connection.js';
 import { admin, mayChange, onStatus, scopeOf } from './gateway.js';
 import { Copyable, address, editQuota, pageButtons, quotaText, searchField } from './parts.js';
 import { loadUserPolicies, userPolicyTable } from './policies.js';
@@ -63,12 +64,41 @@ const createKey = uid => keyDialog({
   },
 });
 
-const deleteKey = (uid, name) => deleteDialog({
-  kind: 'key',
-  name,
-  text: 'The programs, logins and shared links that use this key stop working.',
-  run: () => admin('DELETE', 'user', { key: '', uid, 'access-key': name }),
-});
+/** Deletes a key. If the console uses that one, it first changes to another key of the same user. */
+async function deleteKey(uid, user, name) {
+  const isOwn = (await consoleKeyOf(user))?.access_key === name;
+  const successor = user.keys.findLast(key => key.access_key !== name && key.user === uid && key.active !== false);
+  if (isOwn && !successor) {
+    return showDialog({
+      title: 'The console uses this key',
+      content: 'Without it, the pages for object storage would stop working. Create another key for this user first. '
+        + 'The console changes to that one when you delete this one.',
+    });
+  }
+  return deleteDialog({
+    kind: 'key',
+    name,
+    text: [
+      isOwn && notice('warning', `The console uses this key, and will use ${successor.access_key} instead.`,
+        session.user.username === name && ' If spirula server has made your login from this key, log in with the'
+          + ' new key after its next start. Remove the old key from its settings, or it will bring that key back.'),
+      'The programs, logins and shared links that use this key stop working.',
+    ],
+    async run() {
+      if (isOwn) {
+        await useKey(successor);
+      }
+      return admin('DELETE', 'user', { key: '', uid, 'access-key': name });
+    },
+  });
+}
+
+async function refuseForOwnUser(user, change) {
+  if (await consoleKeyOf(user)) {
+    throw new Error(`The console uses this user's key. If you ${change} the user, the pages for object storage stop `
+      + 'working. Connect the console to another user first, with `ceph dashboard connect-rgw`.');
+  }
+}
 
 const editUser = (uid, user) => formDialog({
   title: 'Edit user',
@@ -81,17 +111,25 @@ const editUser = (uid, user) => formDialog({
     },
     { name: 'suspended', label: 'Suspended', type: 'checkbox', value: user.suspended },
   ],
-  run: values => admin('POST', 'user', { uid, ...values }),
+  async run(values) {
+    if (values.suspended) {
+      await refuseForOwnUser(user, 'suspend');
+    }
+    return admin('POST', 'user', { uid, ...values });
+  },
   done: 'Saved the user.',
 });
 
-const deleteUser = uid => deleteDialog({
-  kind: 'user',
-  name: uid,
-  text: 'The user must own no buckets. This cannot be undone.',
-  run: () => admin('DELETE', 'user', { uid }),
-  next: LIST,
-});
+async function deleteUser(uid, user) {
+  await refuseForOwnUser(user, 'delete');
+  return deleteDialog({
+    kind: 'user',
+    name: uid,
+    text: 'Its keys stop working. The user must own no buckets. This cannot be undone.',
+    run: () => admin('DELETE', 'user', { uid }),
+    next: LIST,
+  });
+}
 
 export const usersPage = {
   path: '/s3-users',
@@ -138,7 +176,7 @@ function userView({ data: [user, policies, buckets], params: { uid } }) {
         quota('Total quota', 'user'),
         quota('Quota per bucket', 'bucket'),
         button('Edit', () => editUser(uid, user), { icon: 'pencil' }),
-        button('Delete', () => deleteUser(uid), { icon: 'trash' }),
+        button('Delete', () => deleteUser(uid, user), { icon: 'trash' }),
       ],
     }),
     figures([
@@ -159,7 +197,7 @@ function userView({ data: [user, policies, buckets], params: { uid } }) {
         empty: 'The user has no keys.',
         tools: mayChange('users') && button('Create key', () => createKey(uid), { icon: 'key' }),
         actions: mayChange('users')
-          && (key => [{ label: 'Delete', icon: 'trash', run: () => deleteKey(uid, key.access_key) }]),
+          && (key => [{ label: 'Delete', icon: 'trash', run: () => deleteKey(uid, user, key.access_key) }]),
       }),
       userPolicyTable(uid, policies)),
     buckets && bucketTable(buckets.map(fromStatistics)),

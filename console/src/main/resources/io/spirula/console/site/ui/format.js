@@ -14,12 +14,15 @@ export function exactBytes(size) {
   return `${size / 1024 ** unit} ${UNITS[unit]}`;
 }
 
-/** Parses a size such as '10 GiB' or '1.5T'. As in Ceph, all units are powers of 1024. */
+/** Parses a size such as '10 GiB' or '1.5T'. As in Ceph, all units are powers of 1024. Only 0 needs none. */
 export function parseBytes(text) {
-  const [, number, prefix] = /^\s*(\d+(?:\.\d+)?)\s*(?:([KMGTP])I?)?B?\s*$/.exec(text.toUpperCase()) ?? [];
+  const [, number, prefix, suffix] = /^\s*(\d+(?:\.\d+)?)\s*(?:([KMGTP])I?)?(B?)\s*$/.exec(text.toUpperCase()) ?? [];
   const size = Math.round(number * 1024 ** 'BKMGTP'.indexOf(prefix ?? 'B'));
   if (!Number.isSafeInteger(size)) {
     throw new Error(`"${text}" is not a size. Write a number and a unit, such as 10 GiB.`);
+  }
+  if (!prefix && !suffix && Number(number) !== 0) {
+    throw new Error(`Add a unit to the size, such as ${number} GiB, or ${number} B for bytes.`);
   }
   return size;
 }

@@ -1,7 +1,7 @@
 // Small parts of pages. A kind is one of Bootstrap's colors: 'success', 'warning', 'danger', 'info' or 'secondary'.
 import { percent } from './format.js';
 import { attempt } from './toast.js';
-import { h } from './view.js';
+import { h, useRef, useState } from './view.js';
 
 /** Returns a decorative icon by its name in Bootstrap Icons. */
 export const icon = name => h(`i.bi.bi-${name}`, { 'aria-hidden': true });
@@ -40,7 +40,24 @@ export function heading(title, { trail = [], note, actions } = {}) {
 
 export const card = (title, content, actions) => h('section.card', {},
   h('div.card-header', {}, h('h2', {}, title), h('div.actions', {}, actions)),
-  h('div.card-body', {}, content));
+  content?.length !== 0 && h('div.card-body', {}, content));
+
+/** Returns a name that a line may break only after its punctuation. */
+export const wordsOf = name => h('span.words', {}, name.split(/(?<=[._/-])/).map(part => [part, h('wbr')]));
+
+/** Returns a line for a shell with a button that copies it. The host on which to run it is optional. */
+export const commandLine = (text, host) => h(CommandLine, { key: text, text, host });
+
+function CommandLine({ text, host }) {
+  const line = useRef();
+  const [copied, setCopied] = useState(false);
+  const copy = () => { // Only pages with TLS have navigator.clipboard.
+    getSelection().selectAllChildren(line.current);
+    setCopied(document.execCommand('copy'));
+  };
+  return h('div.command', {}, host && h('span.host', {}, `on ${host}`), h('code', { ref: line }, text),
+    button(copied ? 'Copied' : 'Copy', copy, { icon: copied ? 'check-lg' : 'clipboard', kind: 'icon' }));
+}
 
 /** Puts cards side by side where the screen is wide enough. */
 export const columns = (...cards) => h('div.columns', {}, ...cards);

@@ -11,8 +11,11 @@ import io.spirula.librados.ClusterAccess;
 import io.spirula.rbd.Image;
 import io.spirula.rbd.Rbd;
 import io.spirula.rbd.SnapshotInfo;
+import io.spirula.rgw.console.ConsoleClient;
+import io.spirula.rgw.console.ConsoleGateway;
 import io.spirula.testing.InProcessCluster;
 import java.io.IOException;
+import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
@@ -101,19 +104,29 @@ class ClusterConsoleTest {
 
     @Test
     @Order(1)
-    void theOverviewShowsTheFiguresAndAFailedCheckItsRunbookEntry() {
+    void theOverviewShowsTheFiguresAndWhyAnOsdIsDown() {
         user.open("/overview");
         user.awaitText("OSDs up\n4 of 4");
         user.awaitText("Objects\n20");
         user.awaitText("Monitors\n1 of 1");
+        user.awaitText("with 3 copies");
         assertThat(browser.evaluate("document.querySelectorAll('.chart canvas').length")
                         .asInt())
                 .isEqualTo(4);
         cluster.cluster().stopOsd(2);
         try {
-            inspect("overview", "1 osds down");
-            user.press("What to do");
-            inspect("health", "systemctl");
+            inspect("overview", "osd.2 is down");
+            user.awaitText("It has marked itself down");
+            user.press("osd.2");
+            inspect("osd-down", "PGs that belong on it");
+            assertThat(browser.text()).containsPattern("PGs that belong on it\\s+[1-4]");
+            user.press("OSD_DOWN");
+            user.awaitText("systemctl");
+            user.press("give it more memory");
+            user.awaitPage("/docs/operate/operations?at=memory");
+            browser.await("scrollY > 0");
+            user.open("/health");
+            inspect("health", "1 osds down");
             user.open("/pgs?state=!clean");
             inspect("pgs", "Acting OSDs");
             user.open("/pgs/1.0");
@@ -128,6 +141,10 @@ class ClusterConsoleTest {
         assertThat(browser.evaluate("document.activeElement.value").asText()).isEqualTo("osd down");
         user.open("/monitors");
         inspect("monitors", "in quorum");
+        user.open("/gateways");
+        inspect("gateways", "No gateway has reported yet");
+        user.open("/disks");
+        inspect("disks", "Disks of the OSDs");
     }
 
     @Test
@@ -147,6 +164,7 @@ class ClusterConsoleTest {
         inspect("host", "host node1");
         user.press("Take out");
         user.awaitText("4 PGs would stop serving");
+        user.awaitText("4 PGs could not regain full redundancy");
         browser.press(Browser.Key.ESCAPE);
         browser.await("document.activeElement.ariaLabel === 'Take out'");
         assertThat(map().isIn(0)).isTrue();
@@ -176,7 +194,13 @@ class ClusterConsoleTest {
         awaitFirstRow("photos");
 
         user.open("/images");
-        create("image", HOSTILE);
+        user.press("Create image");
+        user.fill("Name", HOSTILE);
+        user.fill("Size", "20");
+        user.press("Create");
+        user.awaitText("Add a unit to the size");
+        user.fill("Size", "10 GiB");
+        user.submit("Create");
         inspect("images", HOSTILE);
         user.press(HOSTILE);
         create("snapshot", HOSTILE);
@@ -213,6 +237,7 @@ class ClusterConsoleTest {
         user.fill("Type the name to confirm", "photos");
         user.press("Delete");
         inspect("delete-pool", "The name does not match");
+        user.awaitText("All images in the pool are lost");
         assertThat(map().poolNames()).containsValue("disks");
         user.fill("Type the name to confirm", "disks");
         user.submit("Delete");
@@ -221,19 +246,70 @@ class ClusterConsoleTest {
     }
 
     @Test
-    void aPoolWithMoreCopiesThanFailureDomainsGetsAWarning() {
+    void onlyLayoutsThatFitAreOfferedAndAButtonCorrectsAnother() {
         user.open("/pools");
         user.press("Create pool");
-        user.fill("Name", "wide");
-        user.fill("Copies", "5");
-        user.fill("Placement groups", "1");
-        user.submit("Create");
-        user.awaitText("of its 5 copies");
-        browser.evaluate("document.querySelector('#toasts .alert-danger button').click()");
+        user.awaitText("only the layouts that this cluster can hold");
+        assertThat(browser.evaluate("document.querySelector('[name=layout]').textContent")
+                        .asText())
+                .contains("4 copies", "2+2")
+                .doesNotContain("5 copies", "4+2");
+        browser.press(Browser.Key.ESCAPE);
+        run("{'prefix':'osd pool create','pool':'wide','pg_num':1,'size':5}");
+        user.open("/overview");
+        user.awaitText("only 4 of its 5 copies");
+        user.press("Keep 4 copies");
+        user.submit("Apply");
+        user.awaitNoText("cannot hold the layout");
         user.open("/pools/wide");
-        user.awaitText("of its 5 copies");
         delete("Delete", "wide");
         user.assertNoProblems(404); // A periodic refresh may coincide with the deletion.
+    }
+
+    @Test
+    void aForgottenFlagIsClearedFromTheOverview() {
+        run("{'prefix':'osd set','key':'pause'}");
+        user.open("/overview");
+        inspect("overview-paused", "All clients wait");
+        user.press("Clear pause");
+        user.submit("Apply");
+        assertThat(run("{'prefix':'osd dump'}")).doesNotContain("pause");
+    }
+
+    @Test
+    void theConsoleKeepsAKeyForItselfAndTakesAnotherIfThatIsGone() throws Exception {
+        try (ConsoleGateway gateway = new ConsoleGateway(null);
+                HttpClient http = HttpClient.newHttpClient()) {
+            String own = ConsoleGateway.ACCESS_KEY;
+            cluster.run(
+                    "{\"prefix\":\"dashboard connect-rgw\",\"url\":\"" + gateway.s3Url() + "\"}",
+                    "{\"access_key\":\"gone\",\"secret_key\":\"gone\"}");
+            user.open("/buckets");
+            inspect("key-gone", "dashboard connect-rgw " + gateway.s3Url());
+            user.press("Use another key");
+            user.fill("Access key", own);
+            user.fill("Secret key", ConsoleGateway.SECRET_KEY);
+            user.submit("Save");
+            user.awaitText("There are no buckets");
+
+            user.open("/s3-users/admin");
+            user.press("Delete");
+            user.awaitText("If you delete the user");
+            browser.evaluate("document.querySelector('#toasts .alert-danger button').click()");
+            user.press("Delete " + own);
+            user.awaitText("Create another key for this user first");
+            user.submit("Close");
+            user.press("Create key");
+            user.submit("Create");
+            user.submit("Close");
+            browser.await("document.querySelectorAll('td code').length === 2");
+            delete("Delete " + own, own);
+            user.awaitNoText(own);
+            var admin = new ConsoleClient(http, cluster.url(), "").logIn(ManagedCluster.ADMIN, ManagedCluster.PASSWORD);
+            assertThat(ConsoleClient.ok(admin.admin("GET", "user", "uid=admin")))
+                    .doesNotContain(own);
+            user.assertNoProblems(403);
+        }
     }
 
     @Test

@@ -86,7 +86,7 @@ class ConsoleTourTest {
         user.inspect("console-overview");
         cluster.cluster().stopOsd(4);
         user.open("/health");
-        user.awaitText("systemctl");
+        user.awaitText("osd.4 is down");
         user.inspect("console-health");
         browser.dark(true);
         user.open("/osds");
@@ -133,7 +133,7 @@ class ConsoleTourTest {
         user.open("/pools");
         user.press("Create pool");
         user.fill("Name", "cold/ec");
-        user.choose("Type", "Erasure-coded");
+        user.choose("Layout", "Erasure code 4+2, one per osd: 67 % usable");
         user.fill("Placement groups", "1");
         user.submit("Create");
         user.press("cold/ec");

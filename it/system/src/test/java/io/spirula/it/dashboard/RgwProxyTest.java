@@ -52,6 +52,19 @@ class RgwProxyTest {
                     gateway.s3Url(),
                     keys().put("ca_certificate", certificate.chain()).toString());
 
+            String json = "application/json";
+            ok(admin.send(
+                    "PUT",
+                    "api/rgw/gateway/key",
+                    keys().put("access_key", "gone").toString(),
+                    "Content-Type",
+                    json));
+            assertThat(admin.s3("GET", "", "", "", "").body()).contains("InvalidAccessKeyId");
+            assertThat(ok(admin.send("GET", "api/rgw/gateway", "")))
+                    .contains("connect-rgw " + gateway.s3Url() + " --public_url https://s3.example.org -i -")
+                    .doesNotContain(ConsoleGateway.SECRET_KEY);
+            ok(admin.send("PUT", "api/rgw/gateway/key", KEYS, "Content-Type", json));
+
             admin.createUser("anna");
             ok(admin.s3("PUT", "files", "", "", ""));
             ok(admin.s3("PUT", "files", "a\nb", "", "x".repeat(2 << 20)));
