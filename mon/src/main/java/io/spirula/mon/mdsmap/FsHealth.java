@@ -127,13 +127,20 @@ public final class FsHealth {
         long stuck = fs.failed().stream()
                 .filter(rank -> MdsRoleTransitions.replacement(map, id, rank) == null)
                 .count();
+        // Without a standby, a silent daemon keeps its rank. Ceph then raises no check, although the clients wait.
+        List<String> silent = fs.daemons().values().stream()
+                .filter(daemon -> daemon.holdsRank() && daemon.isLaggy())
+                .map(daemon -> "mds." + daemon.name() + " has stopped reporting")
+                .toList();
+        stuck += silent.size();
         if (stuck > 0) {
             raise(
                     "FS_WITH_FAILED_MDS",
                     HealthCheck.WARN,
                     "filesystem has a failed mds daemon",
                     "filesystems have a failed mds daemon",
-                    name + " has " + stuck + " failed mds" + (stuck > 1 ? "s" : ""));
+                    name + " has " + stuck + " failed mds" + (stuck > 1 ? "s" : "")
+                            + (silent.isEmpty() ? "" : ": " + String.join(", ", silent)));
         }
     }
 

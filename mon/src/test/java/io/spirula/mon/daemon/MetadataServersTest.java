@@ -113,8 +113,10 @@ class MetadataServersTest extends MetadataServersFixture<TestMonitor> {
         Daemon second = new Daemon("n");
         pass(60);
         assertThat(run("mds stat")).isEqualTo("a:1 {0=m=up:active(laggy or crashed)} 1 up:standby\n");
+        assertThat(run("health", "detail", "detail")).contains("FS_WITH_FAILED_MDS", "mds.m has stopped reporting");
         first.ask(MdsState.ACTIVE);
         assertThat(run("mds stat")).startsWith("a:1 {0=m=up:active}");
+        assertThat(run("health", "detail", "detail")).doesNotContain("FS_WITH_FAILED_MDS");
         assertThat(second.isBlocklisted()).isFalse();
     }
 
