@@ -10,6 +10,7 @@ import java.util.SortedSet;
  * A disk that holds the data or the database of OSDs. Ceph: DeviceState.
  *
  * @param paths the disk's link below /dev/disk/by-path, by the kernel's name; a multipath disk has several
+ * @param sizeBytes 0 if the OSD has not reported it
  * @param smart the verdict on the latest SMART data, or why there is none
  * @param output smartctl's output; empty if there is none
  */
@@ -20,6 +21,7 @@ public record Device(
         SortedSet<Integer> osds,
         String model,
         String serial,
+        long sizeBytes,
         SmartReport smart,
         String output) {
     public List<String> daemons() {
@@ -32,12 +34,7 @@ public record Device(
                 " ", paths.keySet().stream().map(dev -> host + ":" + dev).toList());
     }
 
-    /** Returns the health with its reason, in one line. */
-    public String condition() {
-        return smart.health() + (smart.reason().isEmpty() ? "" : ": " + smart.reason());
-    }
-
-    /** Returns Ceph's members, followed by the model, the serial number and the health. */
+    /** Returns Ceph's members, followed by the model, the serial number, the size and the health. */
     public Json json() {
         Json json = Json.object()
                 .put("devid", id)
@@ -55,6 +52,7 @@ public record Device(
         }
         return json.put("model", model)
                 .put("serial", serial)
+                .put("size", sizeBytes)
                 .put("health", smart.health())
                 .put("reason", smart.reason())
                 .put("checked", smart.time());

@@ -82,7 +82,7 @@ public record DeviceCommands(LocalMonitorClient monitor, DeviceInventory invento
             case "DEV" -> String.join(" ", device.paths().keySet());
             case "DAEMONS" -> String.join(" ", device.daemons());
             case "WEAR" -> wear == null ? "" : Math.round(100 * wear) + "%";
-            case "HEALTH" -> device.condition();
+            case "HEALTH" -> device.smart().condition();
             default -> ""; // No failure is predicted.
         };
     }
@@ -95,7 +95,8 @@ public record DeviceCommands(LocalMonitorClient monitor, DeviceInventory invento
         if (device.smart().wear() != null) {
             text.append("wear_level " + device.smart().wear() + "\n");
         }
-        text.append("model %s\nserial %s\nhealth %s\n".formatted(device.model(), device.serial(), device.condition()));
+        text.append("model %s\nserial %s\nhealth %s\n"
+                .formatted(device.model(), device.serial(), device.smart().condition()));
         return CommandOutputFormats.of(call, text::toString, device::json);
     }
 

@@ -59,9 +59,29 @@ public record DeviceInventory(ClusterView cluster, SmartReports reports, Clock c
         uses().stream().collect(groupingBy(Use::key, TreeMap::new, toList())).forEach((key, uses) -> {
             Map<String, List<Use>> hosts = uses.stream().collect(groupingBy(Use::host, TreeMap::new, toList()));
             boolean isUnique = hosts.size() == 1 && !key.equals(uses.getFirst().dev);
-            hosts.forEach((host, here) -> devices.add(device(isUnique ? key : key + "@" + host, here)));
+            hosts.forEach((host, here) -> addDisks(isUnique ? key : key + "@" + host, here, devices));
         });
         return devices;
+    }
+
+    /**
+     * Adds the disk with an id on one host. Several names for it are paths to one disk, unless smartctl finds different
+     * serial numbers: a USB enclosure may give its own id to all its disks.
+     */
+    private void addDisks(String id, List<Use> uses, List<Device> devices) {
+        long serials = uses.stream()
+                .flatMap(use -> Optional.ofNullable(reports.of(use.osd, use.key())).stream())
+                .map(sample -> sample.report().serial())
+                .filter(serial -> !serial.isEmpty())
+                .distinct()
+                .count();
+        if (serials <= 1) {
+            devices.add(device(id, uses));
+        } else {
+            uses.stream()
+                    .collect(groupingBy(Use::dev, TreeMap::new, toList()))
+                    .forEach((dev, same) -> devices.add(device(id + ":" + dev, same)));
+        }
     }
 
     private List<Use> uses() {
@@ -91,6 +111,7 @@ public record DeviceInventory(ClusterView cluster, SmartReports reports, Clock c
                         sample -> Objects.requireNonNullElse(sample.report().time(), Instant.MIN)));
         SmartReport smart =
                 latest.map(sample -> aged(sample.report())).orElseGet(() -> SmartReport.unknown(whyNoReport(first)));
+        String size = first.value("device_sizes");
         return new Device(
                 id,
                 first.host(),
@@ -98,6 +119,7 @@ public record DeviceInventory(ClusterView cluster, SmartReports reports, Clock c
                 osds,
                 smart.model().isEmpty() ? first.value("device_models").replace('_', ' ') : smart.model(),
                 smart.serial().isEmpty() ? first.value("device_serials") : smart.serial(),
+                size.matches("\\d{1,18}") ? Long.parseLong(size) : 0,
                 smart,
                 latest.map(SmartReports.Sample::json).orElse(""));
     }

@@ -65,8 +65,8 @@ class DeviceCommandsTest {
         report(boot(0, "a", "sda", "sda=M_1"), Map.of("M_1", GOOD));
         assertThat(run("device ls", ",'format':'json'")).isEqualTo("""
             [{"devid":"M_1","location":[{"host":"a","dev":"sda","path":"/dev/disk/by-path/slot1"}],\
-            "daemons":["osd.0"],"wear_level":0.25,"model":"Disk M","serial":"1","health":"good","reason":"",\
-            "checked":null}]""");
+            "daemons":["osd.0"],"wear_level":0.25,"model":"Disk M","serial":"1","size":0,"health":"good",\
+            "reason":"","checked":null}]""");
         assertThat(run("device ls", "")).containsPattern("M_1 +a:sda +osd.0 +25% +good");
         assertThat(run("device info", ",'devid':'M_1'")).contains("attachment a sda /dev/disk/by-path/slot1\n");
         assertThat(health()).doesNotContain("DEVICE_HEALTH");
@@ -93,6 +93,13 @@ class DeviceCommandsTest {
                 .containsPattern("QEMU_0@a +a:sda +osd.0 .* failing")
                 .containsPattern("QEMU_0@b +b:sda +osd.1 +unknown: osd.1 has not reported")
                 .containsPattern("vdb@b +b:vdb +osd.1 +unknown: a virtual disk");
+    }
+
+    @Test
+    void aGoodDiskDoesNotHideAFailingOneInTheSameEnclosure() {
+        report(boot(0, "a", "sda", "sda=USB_0"), Map.of("USB_0", GOOD));
+        report(boot(1, "a", "sdb", "sdb=USB_0"), Map.of("USB_0", FAILING.replace("\"1\"", "\"2\"")));
+        assertThat(health()).contains("osd.1 on a:sdb (Disk M, serial number 2)");
     }
 
     @Test

@@ -51,14 +51,15 @@ final class OsdStoreMetadataReport {
         return names.stream().map(name -> PhysicalDisk.read(Path.of("/"), name)).toList();
     }
 
-    /** Returns the entries that name the disks. Ceph has all but those for models and serial numbers. */
+    /** Returns the entries that name the disks. Ceph has all but those for models, serial numbers and sizes. */
     static Map<String, String> names(List<PhysicalDisk> disks) {
         return Map.of(
                 "devices", disks.stream().map(PhysicalDisk::dev).collect(Collectors.joining(",")),
                 "device_ids", byDev(disks, PhysicalDisk::id),
                 "device_paths", byDev(disks, PhysicalDisk::path),
                 "device_models", byDev(disks, PhysicalDisk::model),
-                "device_serials", byDev(disks, PhysicalDisk::serial));
+                "device_serials", byDev(disks, PhysicalDisk::serial),
+                "device_sizes", byDev(disks, disk -> Long.toString(disk.sizeBytes())));
     }
 
     private static String byDev(List<PhysicalDisk> disks, Function<PhysicalDisk, String> value) {

@@ -19,9 +19,12 @@ import java.util.stream.Stream;
  * @param path the link below /dev/disk/by-path, which names the slot; may be empty
  * @param sequence the kernel's number for this disk, which the next one with the same name does not get; may be empty
  */
-record PhysicalDisk(String dev, String id, String model, String serial, String path, String sequence) {
+record PhysicalDisk(String dev, String id, String model, String serial, String path, String sequence, long sizeBytes) {
     private static final int FILE_BYTES_MAX = 16 * 1024;
     private static final int VPD_HEADER_BYTES = 4;
+
+    /** The unit of sizes in sysfs, whatever the sectors of the disk are. */
+    private static final int SECTOR_BYTES = 512;
 
     /** @param root the directory that has {@code sys} and {@code run} */
     static PhysicalDisk read(Path root, String dev) {
@@ -45,13 +48,15 @@ record PhysicalDisk(String dev, String id, String model, String serial, String p
                 .filter(part -> !part.isEmpty() && !serial.isEmpty())
                 .collect(Collectors.joining("_"));
         String slot = word(value(udev, "E:ID_PATH="));
+        String sectors = word(text(sys.resolve("size")));
         return new PhysicalDisk(
                 dev,
                 id,
                 model,
                 serial,
                 slot.isEmpty() ? "" : "/dev/disk/by-path/" + slot,
-                word(text(sys.resolve("diskseq"))));
+                word(text(sys.resolve("diskseq"))),
+                sectors.matches("\\d{1,16}") ? Long.parseLong(sectors) * SECTOR_BYTES : 0);
     }
 
     /** Returns the name under which the OSD reports this disk's SMART data. */

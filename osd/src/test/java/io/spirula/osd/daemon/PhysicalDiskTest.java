@@ -22,6 +22,7 @@ class PhysicalDiskTest {
     @Test
     void udevKnowsTheWholeModelAndTheSlot() throws IOException {
         write("sys/block/sda/dev", "8:0\n");
+        write("sys/block/sda/size", "3907029168\n");
         write("sys/block/sda/device/model", "WDC WD20EFRX-68E\n");
         write("run/udev/data/b8:0", """
             E:ID_BUS=ata
@@ -34,6 +35,7 @@ class PhysicalDiskTest {
                 .containsEntry("devices", "sda,vdb")
                 .containsEntry("device_ids", "sda=WDC_WD20EFRX-68EUZN0_WD-A1")
                 .containsEntry("device_paths", "sda=/dev/disk/by-path/pci-0000:00:17.0-ata-1")
+                .containsEntry("device_sizes", "sda=2000398934016,vdb=0")
                 .containsEntry("device_serials", "sda=WD-A1");
     }
 

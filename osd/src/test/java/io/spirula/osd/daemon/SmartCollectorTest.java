@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SmartCollectorTest {
-    private static final List<PhysicalDisk> DISKS = List.of(new PhysicalDisk("sda", "M_1", "M", "1", "", "7"));
+    private static final List<PhysicalDisk> DISKS = List.of(new PhysicalDisk("sda", "M_1", "M", "1", "", "7", 0));
 
     @TempDir
     Path root;

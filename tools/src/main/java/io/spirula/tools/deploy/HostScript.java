@@ -27,6 +27,7 @@ enum HostScript {
     GATEWAY_UPGRADE,
     INJECT_MONMAP,
     INSTALL_PACKAGE,
+    LIST_DISKS(Effect.READS),
     OPEN_VOLUME,
     PREPARE_OSD,
     PRINT_FSID(Effect.READS),

@@ -33,6 +33,7 @@ final class RadosCommandClient implements ClusterCommandClient, AutoCloseable {
     private static final Set<String> MANAGER = Set.of(
             "crash archive",
             "crash ls-new",
+            "device ls",
             "osd destroy",
             "osd df",
             "osd purge",

@@ -31,12 +31,13 @@ import picocli.CommandLine.Parameters;
             ServiceSubcommands.ReplaceDisk.class,
             ServerCommands.ChangeLayout.class,
             ServerCommands.Recover.class,
+            DiskListing.Subcommand.class,
             ServiceSubcommands.RemoveOsd.class,
             ServiceSubcommands.HostMaintenance.class
         },
         description = {
             "server, token, replace-disk, change-layout and recover are for servers: see docs/operate/server.md.",
-            "remove-osd and maintenance are also for servers, with --conf DISK.",
+            "devices, remove-osd and maintenance are also for servers, with --conf DISK.",
             "The other commands maintain a cluster of separate daemons: see docs/operate/operations.md.",
             "They run as root on a host with a monitor, and reach the other hosts by ssh as root.",
             "Each command can be repeated, and completes the work of an interrupted one."
@@ -72,7 +73,7 @@ public final class Spirula {
         }
     }
 
-    private int on(ClusterOptions options, ToIntFunction<Deployment> command) {
+    int on(ClusterOptions options, ToIntFunction<Deployment> command) {
         return on(options.conf(System.getenv()), command);
     }
 

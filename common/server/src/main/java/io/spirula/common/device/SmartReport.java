@@ -78,6 +78,11 @@ public record SmartReport(
         }
     }
 
+    /** Returns the health with its reason, in one line. */
+    public String condition() {
+        return health + (reason.isEmpty() ? "" : ": " + reason);
+    }
+
     /** Returns whether a name such as {@code sda} is that of a kind of disk that smartctl can ask. */
     public static boolean isSupported(String dev) {
         return dev.matches("sd[a-z]+|nvme\\d+n\\d+");
