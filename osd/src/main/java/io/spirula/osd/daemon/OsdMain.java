@@ -25,6 +25,8 @@ import io.spirula.common.store.ProgressPrinter;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Uuid;
 import io.spirula.osd.OsdException;
+import io.spirula.osd.device.BlockDevice;
+import io.spirula.osd.device.PhysicalDisk;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.OsdMemoryBudget;

@@ -32,6 +32,8 @@ import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityType;
 import io.spirula.osd.OsdException;
 import io.spirula.osd.cls.ObjectClassRegistry;
+import io.spirula.osd.device.PhysicalDisk;
+import io.spirula.osd.device.SmartCollector;
 import io.spirula.osd.hook.ObjectHookRegistry;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.memory.MemoryStore;

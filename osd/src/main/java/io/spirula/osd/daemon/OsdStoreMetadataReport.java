@@ -7,6 +7,8 @@ import io.spirula.common.admin.ReportedCephVersion;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.Setting;
 import io.spirula.common.kms.EncryptionAtRest;
+import io.spirula.osd.device.BlockDevice;
+import io.spirula.osd.device.PhysicalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package io.spirula.osd.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.admin.DaemonLogControl;
+import io.spirula.osd.device.BlockDevice;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

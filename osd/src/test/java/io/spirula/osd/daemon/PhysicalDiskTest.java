@@ -3,6 +3,7 @@ package io.spirula.osd.daemon;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.osd.device.PhysicalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

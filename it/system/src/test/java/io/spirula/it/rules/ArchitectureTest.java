@@ -72,7 +72,7 @@ class ArchitectureTest {
             // daemon.
             .and(not(HasName.Predicates.nameMatching(
                     ".*\\.daemon\\.(\\w+Main|OsdRunner|MonMkfs|CommitThread|CrushLocationHookProcess)(\\$.*)?")))
-            .and(not(HasName.Predicates.name("io.spirula.osd.daemon.SmartCollector")))
+            .and(not(HasName.Predicates.name("io.spirula.osd.device.SmartCollector")))
             // The manager's blocking clients, and the lock of a page that the threads of requests share.
             .and(not(resideInAPackage("io.spirula.mgr..client..")))
             .and(not(HasName.Predicates.nameMatching("io\\.spirula\\.mgr\\.prometheus\\.MetricsResponseCache")))

@@ -1,4 +1,4 @@
-package io.spirula.osd.daemon;
+package io.spirula.osd.device;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

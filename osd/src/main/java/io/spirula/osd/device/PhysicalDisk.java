@@ -1,4 +1,4 @@
-package io.spirula.osd.daemon;
+package io.spirula.osd.device;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -19,7 +19,8 @@ import java.util.stream.Stream;
  * @param path the link below /dev/disk/by-path, which names the slot; may be empty
  * @param sequence the kernel's number for this disk, which the next one with the same name does not get; may be empty
  */
-record PhysicalDisk(String dev, String id, String model, String serial, String path, String sequence, long sizeBytes) {
+public record PhysicalDisk(
+        String dev, String id, String model, String serial, String path, String sequence, long sizeBytes) {
     private static final int FILE_BYTES_MAX = 16 * 1024;
     private static final int VPD_HEADER_BYTES = 4;
 
@@ -27,7 +28,7 @@ record PhysicalDisk(String dev, String id, String model, String serial, String p
     private static final int SECTOR_BYTES = 512;
 
     /** @param root the directory that has {@code sys} and {@code run} */
-    static PhysicalDisk read(Path root, String dev) {
+    public static PhysicalDisk read(Path root, String dev) {
         Path sys = root.resolve("sys/block").resolve(dev);
         List<String> udev = text(root.resolve("run/udev/data/b" + word(text(sys.resolve("dev")))))
                 .lines()
@@ -60,7 +61,7 @@ record PhysicalDisk(String dev, String id, String model, String serial, String p
     }
 
     /** Returns the name under which the OSD reports this disk's SMART data. */
-    String key() {
+    public String key() {
         return id.isEmpty() ? dev : id;
     }
 

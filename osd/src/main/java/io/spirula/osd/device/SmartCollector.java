@@ -1,4 +1,4 @@
-package io.spirula.osd.daemon;
+package io.spirula.osd.device;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * spirula-smart.timer runs smartctl as root, and leaves its output in /run/spirula-smart. An OSD runs smartctl itself
  * only if there is no such file and it may open the disk anyway, as in a privileged container.
  */
-final class SmartCollector implements AutoCloseable {
+public final class SmartCollector implements AutoCloseable {
     private static final Duration PERIOD = Duration.ofMinutes(1);
     private static final int PERIODS_BETWEEN_CALLS = 30;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -48,7 +48,7 @@ final class SmartCollector implements AutoCloseable {
         this.timeout = timeout;
     }
 
-    static SmartCollector start(List<PhysicalDisk> disks) {
+    public static SmartCollector start(List<PhysicalDisk> disks) {
         SmartCollector collector = new SmartCollector(Path.of("/"), disks, TIMEOUT);
         if (disks.stream().anyMatch(disk -> SmartReport.isSupported(disk.dev()))) {
             collector.thread.start();
@@ -57,7 +57,7 @@ final class SmartCollector implements AutoCloseable {
     }
 
     /** Returns smartctl's latest output by {@link PhysicalDisk#key}. Does not block. */
-    Map<String, String> reports() {
+    public Map<String, String> reports() {
         return reports;
     }
 

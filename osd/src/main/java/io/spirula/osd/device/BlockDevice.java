@@ -1,4 +1,4 @@
-package io.spirula.osd.daemon;
+package io.spirula.osd.device;
 
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -17,19 +17,19 @@ import java.util.TreeSet;
  *     file system has no block device
  * @param rotational whether the kernel reports a rotating disk; also true if the kernel reports nothing, as in Ceph
  */
-record BlockDevice(SortedSet<String> disks, boolean rotational) {
-    static final BlockDevice UNKNOWN = new BlockDevice(new TreeSet<>(), true);
+public record BlockDevice(SortedSet<String> disks, boolean rotational) {
+    public static final BlockDevice UNKNOWN = new BlockDevice(new TreeSet<>(), true);
     private static final Path DEVICES = Path.of("/sys/dev/block");
     private static final int MOST_LAYERS = 16;
 
     /** Returns the device that holds the data of the OSD in a directory. */
-    static BlockDevice under(Path directory) {
+    public static BlockDevice under(Path directory) {
         Path data = directory.resolve("store/block"); // may be a link to a device, or to a file elsewhere
         return holding(Files.exists(data) ? data : directory);
     }
 
     /** Returns the device that holds a file, or that the file is. */
-    static BlockDevice holding(Path file) {
+    public static BlockDevice holding(Path file) {
         try {
             return of(entry(file));
         } catch (IOException | UnsupportedOperationException e) {
@@ -44,7 +44,7 @@ record BlockDevice(SortedSet<String> disks, boolean rotational) {
     }
 
     /** Returns the names of the dm-crypt volumes under a file, or none unless they are known to hold all of it. */
-    static List<String> cryptVolumesUnder(Path file) {
+    public static List<String> cryptVolumesUnder(Path file) {
         try {
             return cryptVolumes(entry(file));
         } catch (IOException | UnsupportedOperationException e) {
@@ -120,7 +120,7 @@ record BlockDevice(SortedSet<String> disks, boolean rotational) {
     }
 
     /** Returns the device class, {@code hdd} or {@code ssd}. NVMe disks are {@code ssd} too, as in BlueStore. */
-    String type() {
+    public String type() {
         return rotational ? "hdd" : "ssd";
     }
 }
