@@ -15,6 +15,7 @@ import java.util.stream.Stream;
  */
 enum HostScript {
     CHECK_GATEWAY(Effect.READS),
+    CHECK_OSD_DISKS(Effect.READS),
     CLOSE_VOLUMES,
     COLLECT_FACTS(Effect.READS),
     CREATE_FIRST_MONITOR,
@@ -68,6 +69,7 @@ enum HostScript {
         this.effect = effect;
         text = ClasspathResources.text(
                         HostScript.class, name().toLowerCase(Locale.ROOT).replace('_', '-') + ".sh")
+                .replace(". ./check-osd-disks.sh\n", ClasspathResources.text(HostScript.class, "check-osd-disks.sh"))
                 .replace(". ./functions.sh\n", ClasspathResources.text(HostScript.class, "functions.sh"));
     }
 

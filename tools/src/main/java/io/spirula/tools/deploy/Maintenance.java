@@ -229,7 +229,10 @@ record Maintenance(Deployment deployment, String name, Duration timeout) {
         return all.valueStream()
                 .filter(gateway -> gateway.path("up").asBoolean()
                         && (host == null || gateway.path("host").asText().equals(host)))
-                .map(gateway -> gateway.path("name").asText().replace(' ', '_'))
+                .map(gateway -> gateway.path("name")
+                        .asText()
+                        .replaceFirst("^rgw\\.", "")
+                        .replace(' ', '_'))
                 .toList();
     }
 

@@ -36,6 +36,11 @@ record OsdLayout(String data, boolean isRaw, @Nullable String database) {
         }
     }
 
+    /** Returns the script that makes the checks of {@link #prepareScript}, and changes nothing. */
+    String checkScript() {
+        return HostScript.CHECK_OSD_DISKS.with(data, isRaw ? "yes" : "", requireNonNullElse(database, ""));
+    }
+
     /** Returns the script that prepares the disks or directories, and prints the OSD's uuid. */
     String prepareScript() {
         return HostScript.PREPARE_OSD.with(data, isRaw ? "yes" : "", requireNonNullElse(database, ""));

@@ -58,6 +58,8 @@ record OsdRemoval(Deployment deployment) {
         }
         if (deployment.hostOf(id).isPresent() || weight > 0) {
             requirePlaceForData(id, isUp);
+        } else if (!isUp) {
+            return; // It is outside the CRUSH map, as after a failed add-osd, so there is nothing to move.
         }
         if (weight > 0) {
             deployment.step(

@@ -54,6 +54,9 @@ record OsdReplacement(Deployment deployment, String id, OsdLayout given) {
                     + " --osd " + id + "' there");
         }
         Host host = deployment.host(name);
+        if (deployment.isDryRun() && !encrypts) {
+            deployment.run(host, name, "examine " + given.data(), given.checkScript());
+        }
         OsdLayout layout = encrypts ? osds.encrypt(name, given) : given;
         String uuid = osds.prepare(host, name, layout);
         JsonNode entry = osds.entry(id);

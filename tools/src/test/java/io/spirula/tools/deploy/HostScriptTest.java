@@ -165,6 +165,16 @@ class HostScriptTest {
     }
 
     @Test
+    void aDryRunExaminesADirectoryAndLeavesItAlone() throws IOException {
+        String script = SOME.checkScript().replace(SOME.data(), directory.toString());
+        assertThat(DryRun.of(local).run(script).code()).isZero();
+        assertThat(directory).isEmptyDirectory();
+
+        Files.createFile(directory.resolve("other"));
+        assertThat(DryRun.of(local).run(script).error()).contains("is not empty");
+    }
+
+    @Test
     void commandsDoNotReadTheScript() {
         assertThat(local.run("cat\necho end").out()).isEqualTo("end");
     }

@@ -110,6 +110,16 @@ class OsdRemovalTest {
     }
 
     @Test
+    void anOsdThatNeverStartedIsRemovedAlthoughPgsAreNotClean() {
+        cluster.deployment.cluster().run("osd new");
+        cluster.refusals.put("osd safe-to-destroy", "not all PGs are active+clean");
+
+        new OsdRemoval(cluster.deployment).remove("6");
+
+        assertThat(cluster.osds).doesNotContainKey(6);
+    }
+
+    @Test
     void dryRunsChangeNothing() {
         ModelCluster servers = new ModelCluster(true);
         String before = cluster.state() + servers.state();

@@ -47,7 +47,9 @@ public record ClusterCommand(String prefix, Map<String, Object> arguments, Bytes
     /** Returns the command as the monitors take it. It asks for an answer in JSON. */
     public String json() {
         Json json = Json.object().put("prefix", prefix).put("format", "json");
-        arguments.forEach(json::put);
+        // The monitors refuse a CephFloat without a point, which is how Json writes whole numbers.
+        arguments.forEach(
+                (name, value) -> json.put(name, value instanceof Double real ? Json.raw(real.toString()) : value));
         return Json.render(json, "json").utf8();
     }
 

@@ -151,4 +151,15 @@ class DiskSetTest {
         assertThat(disks.labels()).hasSize(1);
         assertThat(disks.problems()).singleElement().asString().contains("is not mounted", "marker");
     }
+
+    @Test
+    void theMountPointOfARemovedDiskIsNoNewDisk() throws Exception {
+        Path removed = Files.createDirectory(temp.resolve("removed"));
+        MachineNotes notes = new MachineNotes(temp.resolve("notes"));
+        notes.noteMount(new DiskDirectory(removed), removed);
+
+        DiskSet disks = DiskSet.examine(List.of(removed, temp.resolve("new")), notes);
+
+        assertThat(disks.all()).map(disks::isNew).containsExactly(false, true);
+    }
 }

@@ -3,6 +3,8 @@ package io.spirula.simulator.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.spirula.common.control.HostMaintenance;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.UpActing;
 import io.spirula.common.maps.mon.MonMap;
@@ -20,6 +22,7 @@ import io.spirula.host.plan.MonitorTurn;
 import io.spirula.host.plan.PgSummary;
 import io.spirula.host.plan.PoolPlan;
 import io.spirula.host.plan.RecoveryPlan;
+import io.spirula.host.plan.RetiredDisk;
 import io.spirula.it.support.Tier;
 import io.spirula.librados.AsyncRados;
 import io.spirula.mon.auth.JoinKeyNames;
@@ -42,6 +45,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the decisions of {@code spirula server} on simulated clusters, under checked clients. */
 @Tag(Tier.CI)
@@ -103,6 +108,24 @@ class ServerPlansTest {
 
         void run(ClusterCommand command) {
             await(admin.monCommand(command.json(), command.input())).orThrow();
+        }
+
+        JsonNode ask(ClusterCommand command) {
+            return ClusterState.parse(await(admin.monCommand(command.json())));
+        }
+
+        /** Repeats one of the manager's checks until it passes. */
+        void awaitConsent(ClusterCommand check) {
+            for (int second = 0; await(admin.monCommand(check.json())).code() != 0; second++) {
+                assertThat(second).as(cluster::state).isLessThan(600);
+                simulation.runFor(Duration.ofSeconds(1));
+            }
+        }
+
+        /** Returns the PGs that would find too few OSDs without one. */
+        JsonNode unplacedWithout(int osd) {
+            List<String> words = List.of("osd", "crush", "reweight", "osd." + osd, "0");
+            return ask(ClusterCommand.of("what-if", "command", words)).required("unplaced_pgs");
         }
 
         ClusterState state() {
@@ -261,6 +284,71 @@ class ServerPlansTest {
         assertThat(FaultTolerance.ofDisks(site.withPlannedMonitors(0))).isEqualTo(new FaultTolerance(1, 1));
         site.cluster.osds().getFirst().crash();
         site.readAll();
+    }
+
+    /** Sends the commands of {@code spirula remove-osd}, while another OSD restarts. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRemovedDiskTakesNoCopyWithIt(boolean isDead) {
+        Site site = new Site(1, 4, 1, Layout.forDisks(3), 0, 1, 2, 3);
+        List<SimOsd> osds = site.cluster.osds();
+        KnownDisk disk = site.state().disks().getLast();
+        if (isDead) {
+            osds.getLast().crash();
+        }
+        assertThat(site.unplacedWithout(3)).isEmpty();
+
+        site.setTebibytes(3, 0);
+        simulation.runFor(Duration.ofMillis(200));
+        osds.getFirst().crash();
+        site.cluster.later(Duration.ofSeconds(20), osds.getFirst()::restart);
+        site.awaitConsent(ClusterCommand.of("osd safe-to-destroy", "ids", List.of("3"), "format", "plain"));
+        assertThat(MonitorPlan.of(site.state()).wanted()).hasSize(isDead ? 3 : 4);
+        site.run(RetiredDisk.request(disk));
+        assertThat(MonitorPlan.of(site.state()).wanted()).hasSize(3).doesNotContain(disk);
+        osds.getLast().crash();
+        site.run(ClusterCommand.forOsd("osd down", 3));
+        site.awaitConsent(ClusterCommand.forOsd("osd ok-to-replace", 3));
+        site.run(ClusterCommand.of("osd destroy", "id", 3, "yes_i_really_mean_it", true));
+        RetiredDisk.forget(3).forEach(site::run);
+        site.run(ClusterCommand.of("osd purge", "id", 3, "yes_i_really_mean_it", true));
+        site.settle();
+
+        assertThat(site.ask(ClusterCommand.of("health")).path("checks").fieldNames())
+                .toIterable()
+                .noneMatch(code -> code.matches("(OSD|PG|OBJECT)_.*"));
+        assertThat(site.unplacedWithout(2)).isNotEmpty();
+        osds.get(2).crash();
+        site.readAll();
+        assertThat(site.unplacedWithout(2)).isNotEmpty();
+    }
+
+    @Test
+    void aHostInMaintenanceIsNamedAndMarkedOutOnlyAfterwards() {
+        Site site = new Site(1, 4, 4, Layout.forDisks(3), 0, 1, 2, 3);
+        site.readAll();
+        String host = site.cluster.osds().getLast().crushHost();
+        String key = HostMaintenance.KEYS + host;
+        var record = new HostMaintenance(HostMaintenance.Phase.ENTERED, true, List.of("osd.3"));
+        site.run(ClusterCommand.of("config set", "who", "mon", "name", "mon_osd_down_out_interval", "value", "30"));
+
+        site.run(ClusterCommand.of("config-key set", "key", key, "val", record.encode()));
+        site.run(ClusterCommand.of("osd set-group", "flags", "noout", "who", List.of(host)));
+        site.cluster.osds().getLast().crash();
+        simulation.runFor(Duration.ofMinutes(2));
+        assertThat(site.state().isInMaintenance(host)).isTrue();
+        assertThat(site.cluster.osdMap().isIn(3)).isTrue();
+        assertThat(site.ask(ClusterCommand.of("health", "detail", "detail"))
+                        .at("/checks/HOST_IN_MAINTENANCE/detail/0/message")
+                        .asText())
+                .startsWith("host " + host + " is in maintenance, with osd.3");
+
+        site.run(ClusterCommand.of("osd unset-group", "flags", "noout", "who", List.of(host)));
+        site.run(ClusterCommand.of("config-key rm", "key", key));
+        assertThat(simulation.runUntil(() -> !site.cluster.osdMap().isIn(3), PATIENCE))
+                .isTrue();
+        assertThat(site.ask(ClusterCommand.of("health")).path("checks").has("HOST_IN_MAINTENANCE"))
+                .isFalse();
     }
 
     @Test
