@@ -93,6 +93,15 @@ public record Evidence(
         return isLikeItsHost ? guessed : new Installation(report.key(), own).sibling(report.key(), report.host());
     }
 
+    /** Returns whether a daemon belongs to a server that still runs, which starts its daemons again by itself. */
+    boolean serverRuns(Installation daemon) {
+        return daemon.isServer()
+                && osds().filter(map()::isUp)
+                        .mapToObj(this::osd)
+                        .anyMatch(osd -> isSameHost(osd.host(), daemon.host())
+                                && osd.disks().equals(daemon.disks()));
+    }
+
     /** Compares host names without their domains, which gateways do not report. */
     static boolean isSameHost(String one, String other) {
         return brief(one).equals(brief(other));

@@ -4,7 +4,6 @@ import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.maps.OsdMapFlag;
 import io.spirula.common.maps.OsdState;
-import io.spirula.common.message.mon.LogEntry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -86,10 +85,9 @@ record OsdProblems(Evidence cluster) {
     /** Returns what the OSD itself has reported about its end. */
     private List<String> lastWords(String daemon, Instant since) {
         Instant from = since.minus(NEAR);
-        Optional<String> stop = cluster.lastLogged(
-                        entry -> entry.name().toString().equals(daemon)
-                                && entry.text().startsWith(STOPPING)
-                                && entry.stamp().isAfter(from))
+        Optional<String> stop = cluster.lastLogged(entry -> entry.text().startsWith(STOPPING)
+                        && entry.name().toString().equals(daemon)
+                        && entry.stamp().isAfter(from))
                 .map(entry -> "It has stopped after an error: " + entry.text().substring(STOPPING.length()));
         Optional<String> crash = cluster.crashes().reversed().stream()
                 .filter(one -> one.daemon().equals(daemon) && one.time().isAfter(from))
@@ -100,11 +98,11 @@ record OsdProblems(Evidence cluster) {
 
     /** Returns why the monitors have marked the OSD down. Only the cluster log has that. */
     private String verdict(String daemon, Instant since) {
+        String subject = daemon + " ";
         List<String> texts = cluster.log().reversed().stream()
+                .filter(entry -> entry.text().startsWith(subject))
                 .filter(entry -> Duration.between(entry.stamp(), since).abs().compareTo(NEAR) < 0)
-                .map(LogEntry::text)
-                .filter(text -> text.startsWith(daemon + " "))
-                .map(text -> text.substring(daemon.length() + 1))
+                .map(entry -> entry.text().substring(subject.length()))
                 .toList();
         for (String text : texts) {
             if (text.startsWith("marked itself down")) {
@@ -137,7 +135,7 @@ record OsdProblems(Evidence cluster) {
         if (isDiskFault) {
             steps.add(replace(id, "Replace the disk."));
         }
-        if (osd.isServer() && hasWorkingNeighbor(osd)) {
+        if (cluster.serverRuns(osd)) {
             steps.add(osd.log("The server starts the OSD again by itself. Its log says why that fails."));
             steps.add(Step.run(
                     "Check that the disk is mounted and can be read.",
@@ -154,14 +152,6 @@ record OsdProblems(Evidence cluster) {
             steps.add(cluster.spirula("If it is not to return, remove it.", "remove-osd", Integer.toString(id)));
         }
         return steps;
-    }
-
-    private boolean hasWorkingNeighbor(Installation osd) {
-        return cluster.osds()
-                .filter(cluster.map()::isUp)
-                .mapToObj(cluster::osd)
-                .anyMatch(other ->
-                        other.host().equals(osd.host()) && other.disks().equals(osd.disks()));
     }
 
     /** Returns the OSDs that are up, although some of their connections fail. */
@@ -195,7 +185,8 @@ record OsdProblems(Evidence cluster) {
         if (osd.isServer() && cluster.map().isUp(id)) {
             return Step.run(
                             text
-                                    + " Restart the server with the new one as a further directory, and name that in place of"
+                                    + " Restart the server with the new one as a further directory, and name"
+                                    + " that in place of"
                                     + " NEW_DIRECTORY. The old disk stays until the new one is filled.",
                             osd.host(),
                             osd.program("spirula", "replace-disk", "NEW_DIRECTORY", "--osd", Integer.toString(id)))

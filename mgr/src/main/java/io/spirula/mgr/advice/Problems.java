@@ -42,8 +42,8 @@ public final class Problems {
         ServiceProblems services = new ServiceProblems(cluster);
         SettingProblems settings = new SettingProblems(cluster);
         SpaceProblems space = new SpaceProblems(cluster);
-        List<Outage> outages = new ArrayList<>(services.outages());
-        outages.addAll(osds.outages());
+        List<Outage> outages = new ArrayList<>(osds.outages());
+        outages.addAll(services.outages());
         HostsInMaintenance maintenance = new HostsInMaintenance(cluster);
         List<Outage> unplanned = outages.stream()
                 .filter(outage -> !maintenance.contains(outage.daemon().host()))

@@ -148,8 +148,14 @@ record ServiceProblems(Evidence cluster) {
                 .filter(crash -> since == null || crash.time().isAfter(since.minusSeconds(120)))
                 .limit(1)
                 .forEach(crash -> all.addFirst("It has crashed: " + crash.message()));
-        List<Step> steps = new ArrayList<>(List.of(
-                Installation.restart(List.of(daemon)), daemon.log("If it ends again, its log has the reason.")));
+        List<Step> steps = new ArrayList<>();
+        if (cluster.serverRuns(daemon)) {
+            String ofDisk = code.equals("MON_DOWN") ? " A monitor is on one of the disks, and fails with it." : "";
+            steps.add(daemon.log("The server starts it again by itself." + ofDisk + " The log says why that fails."));
+        } else {
+            steps.add(Installation.restart(List.of(daemon)));
+            steps.add(daemon.log("If it ends again, its log has the reason."));
+        }
         steps.addAll(more);
         List<Problem.Fact> facts = List.of(Problem.Fact.of("Host", daemon.host()));
         return new Outage(

@@ -158,7 +158,7 @@ class ProblemsTest {
         kill(2);
         cluster.gateways.add(gateway("node1", false));
         assertThat(only().title()).isEqualTo("All daemons of node1 are down");
-        assertThat(commands(only())).startsWith("node1: systemctl restart ceph-radosgw@rgw.a ceph-osd@1 ceph-osd@2");
+        assertThat(commands(only())).startsWith("node1: systemctl restart ceph-osd@1 ceph-osd@2 ceph-radosgw@rgw.a");
         cluster.raise("HOST_IN_MAINTENANCE", "host node1 is in maintenance, with osd.1, osd.2; it ends with a command");
         assertThat(commands(only())).containsExactly("node0: spirula maintenance exit node1");
     }
@@ -249,8 +249,8 @@ class ProblemsTest {
     @Test
     void onlyLayoutsThatFitAreOffered() {
         cluster.run("{'prefix':'osd crush rule create-replicated','name':'hosts','root':'default','type':'host'}");
-        cluster.run(
-                "{'prefix':'osd erasure-code-profile set','name':'big','profile':['k=4','m=2','crush-failure-domain=osd']}");
+        cluster.run("{'prefix':'osd erasure-code-profile set','name':'big',"
+                + "'profile':['k=4','m=2','crush-failure-domain=osd']}");
         assertThat(offers()).containsExactly("1/3 replicated_rule", "1/2 replicated_rule", "2/3 ec-2-1-by-osd");
         cluster.run("{'prefix':'osd crush move','name':'osd.2','args':['root=default','host=there']}");
         cluster.run("{'prefix':'osd out','ids':['0']}");

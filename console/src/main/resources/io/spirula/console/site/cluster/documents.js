@@ -9,7 +9,7 @@ const SERVED = /^\/((?:operate|use|reference)\/[a-z0-9-]+)\.md$/;
 const RUNBOOK = 'operate/health-checks';
 let entries;
 
-const anchorOf = title => title.toLowerCase().replace(/[^\w -]/g, '').replaceAll(' ', '-');
+const anchorOf = title => title.toLowerCase().replace(/[^\p{L}\w -]/gu, '').replaceAll(' ', '-');
 
 /** Returns the runbook's entry with an anchor. */
 export async function runbookEntry(anchor) {

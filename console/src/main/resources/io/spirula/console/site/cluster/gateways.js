@@ -1,7 +1,6 @@
 import { get } from '../api.js';
 import { dateTime, duration } from '../ui/format.js';
 import { table } from '../ui/table.js';
-import { h } from '../ui/view.js';
 import { badge, heading, link } from '../ui/widgets.js';
 import { problemCard } from './problems.js';
 
@@ -24,7 +23,7 @@ export const gateways = {
           cell: one => (one.up ? badge('success', 'up') : badge('danger', 'down')),
         },
         { title: 'Since', value: one => one.since, format: dateTime, minor: true },
-        { title: 'Endpoints', value: one => one.endpoints.join(' '), cell: one => one.endpoints.map(url => h('div', {}, url)) },
+        { title: 'Endpoints', value: one => one.endpoints.join(' '), wrap: true },
         rows.some(one => one.zone) && { title: 'Zone', value: one => one.zone, minor: true },
         rows.some(one => one.certificate_expires)
           && { title: 'Certificate ends', value: one => one.certificate_expires, format: dateTime, minor: true },

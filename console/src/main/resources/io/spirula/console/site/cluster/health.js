@@ -37,7 +37,7 @@ export const health = {
   view: ({ data: { problems, total, checks } }) => [
     heading('Health', { note: 'All problems, with the causes first' }),
     total === 0 && healthy(),
-    problems.map(problem => problemCard(problem, { more: problem.entry && h('div.runbook.mt-3', {}, problem.entry) })),
+    problems.map(problem => problemCard(problem, problem.entry && h('div.runbook.mt-3', {}, problem.entry))),
     total > problems.length && notice('warning', `${plural(total - problems.length, 'more problem')} not shown.`),
     checks.length > 0 && checkTable(checks),
   ],

@@ -146,7 +146,8 @@ export const osd = {
     }),
     figures([
       ...(node.kb > 0 ? usage(node) : usage(node).slice(0, 1)),
-      [node.status === 'up' ? 'PGs' : 'PGs that belong on it', count(pgs.total), link(`#/pgs?osd=${node.id}`, 'List them')],
+      [node.status === 'up' ? 'PGs' : 'PGs that belong on it', count(pgs.total),
+        link(`#/pgs?osd=${node.id}`, 'List them')],
       node.status === 'up' && ['Commit latency', milliseconds(latency(node) ?? 0)],
     ]),
     problems.map(problem => problemCard(problem)),

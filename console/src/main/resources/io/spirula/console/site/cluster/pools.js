@@ -54,7 +54,7 @@ export const pool = {
   path: '/pools/:name', title: 'Pool', scope: 'pool',
   load: ({ params }) => get(url`api/pool/${params.name}?stats=true`),
   view: ({ data, data: { stats, pool_name: name } }) => [
-    heading(name, {
+    heading(wordsOf(name), {
       trail: [['Pools', '#/pools']],
       actions: may('pool', 'update') && [
         button('Edit', () => editPool(data), { icon: 'pencil' }),

@@ -14,13 +14,15 @@ const PAGE_NAMES = { docs: 'Read the guide', pgs: 'Open the PG', pools: 'Open th
 
 function act({ text, command, action: { label, request, what_if: words } }) {
   const run = () => post('api/command', request);
-  return words.length > 0
-    ? preview({ title: label, words, run })
-    : formDialog({ title: label, text: [h('p', {}, text), h('pre', {}, command)], submit: 'Apply', run, done: 'Done.' });
+  if (words.length > 0) {
+    return preview({ title: label, words, run });
+  }
+  return formDialog(
+    { title: label, text: [h('p', {}, text), h('pre', {}, command)], submit: 'Apply', run, done: `${label}: done.` });
 }
 
 /** Shows a step with its button, or with its command if the user may not press that. */
-export function step(one) {
+function step(one) {
   const { text, host, command, page, action } = one;
   const pageName = page.startsWith('/pools/') ? 'Open the pool' : PAGE_NAMES[page.split('/')[1]];
   return [
@@ -34,18 +36,18 @@ export function step(one) {
 const ago = time => `${dateTime(time)} (${duration(Math.max(1, (Date.now() - new Date(time)) / 1000))} ago)`;
 
 /** Returns the card of a problem. Its further content follows the steps. */
-export function problemCard(problem, { actions, more } = {}) {
+export function problemCard(problem, more) {
   const { title, severity, muted, since, reasons, steps, check, runbook } = problem;
   const facts = [...problem.facts, ...(since ? [{ label: 'Since', value: ago(since) }] : [])];
+  const entry = `#/docs/operate/health-checks?at=${runbook}`;
   const body = [
     facts.length > 0 && h('dl.inline-facts', {}, facts.map(({ label, value, page }) =>
       h('div', {}, h('dt', {}, label), h('dd', {}, page ? link(`#${page}`, value) : value)))),
     ...reasons.map(reason => h('p.mb-1', {}, reason)),
     steps.length > 0 && h(steps.length > 1 ? 'ol.steps' : 'ul.steps.single', {},
       steps.map(one => h('li', {}, step(one)))),
-    more,
+    more ?? (steps.length === 0 && link(entry, 'What to do')),
   ].filter(Boolean);
   const state = badge(...(muted ? ['secondary', 'Muted'] : SEVERITIES[severity]));
-  const entry = check && link(`#/docs/operate/health-checks?at=${runbook}`, check);
-  return h('div.problem', { key: `${check} ${title}` }, card([state, ' ', title], body, [entry, actions]));
+  return h('div.problem', { key: `${check} ${title}` }, card([state, ' ', title], body, check && link(entry, check)));
 }

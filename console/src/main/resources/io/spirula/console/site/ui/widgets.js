@@ -40,7 +40,7 @@ export function heading(title, { trail = [], note, actions } = {}) {
 
 export const card = (title, content, actions) => h('section.card', {},
   h('div.card-header', {}, h('h2', {}, title), h('div.actions', {}, actions)),
-  content?.length !== 0 && h('div.card-body', {}, content));
+  h('div.card-body', {}, content));
 
 /** Returns a name that a line may break only after its punctuation. */
 export const wordsOf = name => h('span.words', {}, name.split(/(?<=[._/-])/).map(part => [part, h('wbr')]));

@@ -29,6 +29,7 @@ class DocumentsTest {
     private static final Pattern LINK = Pattern.compile("]\\((?!\\w+:)([^)\\s]+)\\)");
     private static final Pattern HEADING = Pattern.compile("#+ (.*)");
     private static final Pattern NAMED_PAGE = Pattern.compile("(?<![\\w-])docs/[\\w/-]+\\.md(#[\\w-]+)?");
+    private static final Pattern CONSOLE_LINK = Pattern.compile("[\"#]/docs/(\\w+/[\\w-]+)(?:\\?at=([\\w-]+))?");
     private static final Pattern AVOIDED = Pattern.compile("(?i)\\b(stock|(mend|heed)(s|ed|ing)?)\\b");
 
     /** A row of a table, or a line with a single long link. */
@@ -83,6 +84,24 @@ class DocumentsTest {
             }
         }
         assertThat(broken).isEmpty();
+    }
+
+    @Test
+    void everyGuideThatTheConsoleLinksToExists() throws IOException {
+        List<String> links = new ArrayList<>();
+        for (Path file : files) {
+            if (file.toString().matches(".*/src/main/.*/(mgr/advice/.*\\.java|console/site/.*\\.js)")) {
+                CONSOLE_LINK
+                        .matcher(Files.readString(file))
+                        .results()
+                        .forEach(link ->
+                                links.add(link.group(1) + ".md" + (link.group(2) == null ? "" : "#" + link.group(2))));
+            }
+        }
+        assertThat(links).isNotEmpty().allMatch(link -> link.matches("(operate|use|reference)/.*"), "is served");
+        for (String link : links) {
+            assertThat(resolves(DOCS, link)).as(link).isTrue();
+        }
     }
 
     @Test
