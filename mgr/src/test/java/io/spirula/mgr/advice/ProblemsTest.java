@@ -158,7 +158,8 @@ class ProblemsTest {
         kill(2);
         cluster.gateways.add(gateway("node1", false));
         assertThat(only().title()).isEqualTo("All daemons of node1 are down");
-        assertThat(commands(only())).startsWith("node1: systemctl restart ceph-osd@1 ceph-osd@2 ceph-radosgw@rgw.a");
+        assertThat(commands(only()))
+                .startsWith("node1.example.org: systemctl restart ceph-osd@1 ceph-osd@2 ceph-radosgw@rgw.a");
         cluster.raise("HOST_IN_MAINTENANCE", "host node1 is in maintenance, with osd.1, osd.2; it ends with a command");
         assertThat(commands(only())).containsExactly("node0: spirula maintenance exit node1");
     }
