@@ -49,10 +49,9 @@ save() {
 
 restore() {
   [ -d $saved ] || return 0
-  if ! [ -e $purge_script ] || ! [ -e /etc/ceph ]; then
-    echo "spirula: restoring /etc/ceph after the purge of ceph-common"
-    tar -C $saved -c ceph default systemd --ignore-failed-read 2> /dev/null | tar -C /etc -x --skip-old-files || return
-  fi
+  [ -e /etc/ceph ] || echo "spirula: restoring /etc/ceph after the purge of ceph-common"
+  # This adds only the files that are missing. If it fails, the saved ones stay.
+  tar -C $saved -c ceph default systemd --ignore-failed-read 2> /dev/null | tar -C /etc -x --skip-old-files || return
   rm -rf $saved
 }
 
