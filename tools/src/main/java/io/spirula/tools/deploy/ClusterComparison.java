@@ -68,7 +68,7 @@ record ClusterComparison(
                     .differences();
         } catch (DeployException e) {
             out.println("warning: monitors, weights and addresses were not compared: " + e.getMessage());
-            return 1;
+            return 0;
         }
         differences.stream().limit(MOST_LINES).forEach(out::println);
         if (differences.isEmpty()) {
@@ -98,14 +98,15 @@ record ClusterComparison(
                         "mon." + name + " is stopped for maintenance",
                         "stop no other host until 'spirula maintenance exit'"));
             } else if (!present.contains(name)) {
+                boolean isOfServer = !servers.isEmpty() && !inventory.containsKey(name);
                 found.add(new Difference(
-                        true,
+                        !isOfServer,
                         "mon." + name + " is not in the quorum",
-                        !servers.isEmpty() && !inventory.containsKey(name)
+                        isOfServer
                                 ? "start its server. The servers replace it once its disk is marked out"
                                 : "run 'systemctl start ceph-mon@" + name
-                                        + "' on its host, 'spirula add-host ADDRESS' after a reinstallation, or if the host is lost,"
-                                        + " 'spirula remove-host " + name + "'"));
+                                        + "' on its host, 'spirula add-host ADDRESS' after a reinstallation,"
+                                        + " or if the host is lost, 'spirula remove-host " + name + "'"));
             }
         }
         if (!servers.isEmpty()) {

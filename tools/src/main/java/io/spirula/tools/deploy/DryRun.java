@@ -17,8 +17,10 @@ import java.util.stream.Collectors;
  */
 final class DryRun {
     private static final Pattern QUERIES = Pattern.compile("status|quorum_status|health|df|versions|auth get(-key)?"
-            + "|what-if|crash ls-new|config (get|generate-minimal-conf)|config-key (get|exists)|osd (find|info)|device (info|ls-by-\\w+)"
-            + "|(osd|mon|mds|pg|fs|service|config|config-key|auth|device|osd pool|osd crush|osd crush rule|rgw gateway)"
+            + "|what-if|crash ls-new|config (get|generate-minimal-conf)|config-key (get|exists)"
+            + "|osd (find|info)|device (info|ls-by-\\w+)"
+            + "|(osd|mon|mds|pg|fs|service|config|config-key|auth|device|osd pool|osd crush"
+            + "|osd crush rule|rgw gateway)"
             + " (dump|ls|tree|df|stat|status|metadata|versions|ok-to-\\w+|safe-to-destroy)|pg ls-by-\\w+");
 
     /** A well-formed key, for the steps that would pass a new one on. */

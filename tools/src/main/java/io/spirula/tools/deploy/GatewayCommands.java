@@ -129,7 +129,7 @@ record GatewayCommands(Deployment deployment) {
     void remove(String name) {
         if (isOnlyServer(name)) {
             throw new DeployException(name + " runs 'spirula server': restart it with --no-gateway, and then run"
-                    + " 'ceph auth rm client.rgw." + name + "'");
+                    + " 'ceph rgw gateway rm rgw." + name + "'");
         }
         Pattern own = Pattern.compile("(rgw\\.)?" + Pattern.quote(name) + "(:\\d+)?");
         remove(

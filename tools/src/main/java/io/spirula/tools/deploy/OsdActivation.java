@@ -192,9 +192,9 @@ record OsdActivation(Deployment deployment, String name, List<String> paths) {
         if (!absent.isEmpty()) {
             deployment
                     .out()
-                    .println(
-                            "warning: " + name + " has no disk of " + absent
-                                    + ": name the directory if it is not near the top of /srv or /mnt, or see 'spirula replace-osd'");
+                    .println("warning: " + name + " has no disk of " + absent
+                            + ": name the directory if it is not near the top of /srv or /mnt,"
+                            + " or see 'spirula replace-osd'");
         } else if (own.isEmpty()) {
             deployment.out().println(name + ": no disk has an OSD of this cluster");
         }

@@ -88,9 +88,9 @@ final class RadosCommandClient implements ClusterCommandClient, AutoCloseable {
     private Rados connected() {
         if (rados == null) {
             if (!Files.exists(conf)) {
-                throw new DeployException(
-                        "there is no " + conf + " on this host: run 'spirula bootstrap' to create a"
-                                + " cluster, or this command on a host that has a monitor. For 'spirula server', give --conf DISK");
+                throw new DeployException("there is no " + conf + " on this host: run 'spirula bootstrap' to create a"
+                        + " cluster, or this command on a host that has a monitor."
+                        + " For 'spirula server', give --conf DISK");
             }
             rados = ClientBootstrap.connect(Config.of(EntityName.client("admin"), CephConf.load(conf))
                     .with(Map.of("client_mount_timeout", "15", "rados_mon_op_timeout", "30")));

@@ -19,7 +19,8 @@ class ClusterComparisonTest {
 
     private void osdAt(String address) {
         fake.answers.put("osd dump", """
-                {"osds": [{"osd": 1, "up": 1, "public_addrs": {"addrvec": [{"addr": "%s:6800"}]}}]}""".formatted(address));
+                {"osds": [{"osd": 1, "up": 1,
+                  "public_addrs": {"addrvec": [{"addr": "%s:6800"}]}}]}""".formatted(address));
     }
 
     @Test
