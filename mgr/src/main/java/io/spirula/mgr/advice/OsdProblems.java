@@ -252,7 +252,10 @@ record OsdProblems(Evidence cluster) {
 
     private Problem suspectDisk(DiskCheck check, int id) {
         Installation osd = cluster.osd(id);
-        String device = osd.metadata().getOrDefault("devices", "").replaceFirst(",.*", "");
+        // The list "devices" also has the disk of the database. OSDs of release 0.1 report only that list.
+        String all = osd.metadata().getOrDefault("devices", "");
+        String device =
+                osd.metadata().getOrDefault("bluestore_bdev_devices", all).replaceFirst(",.*", "");
         List<Step> steps = new ArrayList<>();
         if (check != DiskCheck.DEVICE_HEALTH && !device.isEmpty()) {
             steps.add(Step.run("Check the disk.", osd.host(), Installation.line("smartctl", "-x", "/dev/" + device)));
