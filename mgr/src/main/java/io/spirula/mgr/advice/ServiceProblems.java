@@ -124,7 +124,7 @@ record ServiceProblems(Evidence cluster) {
                         List.of(
                                 gateway.report().failure().isEmpty()
                                         ? "The S3 gateway has stopped reporting to the manager."
-                                        : "It cannot start: " + gateway.report().failure(),
+                                        : "It cannot serve: " + gateway.report().failure(),
                                 isServed ? "Other gateways are up." : "No gateway is up, so S3 is not served."),
                         List.of(cluster.ceph(
                                         "If you have removed it on purpose, let the cluster forget it.",

@@ -98,7 +98,8 @@ public final class GatewayModule implements ManagerModule {
             }
         });
         List<GatewayReport> reports = daemons.of(ServiceDaemonRegistry.GATEWAYS).stream()
-                .map(GatewayReport::of)
+                .map(daemon -> store.cluster().osdMap().isBlocklisted(daemon.addr())
+ ? GatewayReport.of(daemon).asBlocklisted() : GatewayReport.of(daemon))
                 .filter(this::mayRun)
                 .toList();
         boolean isNewManager = firstTickNanos == null
@@ -152,7 +153,7 @@ public final class GatewayModule implements ManagerModule {
             String who = "gateway " + gateway.name() + " on host " + report.host();
             if (!gateway.up()) {
                 String reason =
-                        report.isServing() ? "it has stopped reporting" : "it cannot start: " + report.failure();
+                        report.isServing() ? "it has stopped reporting" : "it cannot serve: " + report.failure();
                 down.add(who + " is down since " + gateway.since() + ": " + reason);
             } else if (report.certificateExpires() != null) {
                 certificates.put(who, report.certificateExpires());

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param frontends its option {@code rgw_frontends}, which tells it from others on the same host with the same key
  * @param deployment the way in which it was started, such as {@code systemd}; empty if that is unknown
  * @param certificateExpires null without TLS
- * @param failure the reason why it cannot start; empty if it has started
+ * @param failure the reason why it cannot start or serve; empty if it serves
  */
 public record GatewayReport(
         String key,
@@ -73,6 +73,12 @@ public record GatewayReport(
     /** Returns the id of the gateway's key, such as {@code rgw.a}. */
     String keyId() {
         return key.replaceFirst("^client\\.", "");
+    }
+
+    /** Returns this report for a gateway that the OSDs refuse. It still reports, but fails all requests. */
+    GatewayReport asBlocklisted() {
+        String reason = "it is blocklisted, and must be restarted";
+        return new GatewayReport(key, host, frontends, deployment, zone, endpoints, certificateExpires, reason);
     }
 
     boolean isServing() {

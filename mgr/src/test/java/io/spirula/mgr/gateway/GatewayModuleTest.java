@@ -132,8 +132,21 @@ class GatewayModuleTest {
     void aGatewayThatCannotStartIsDownAndSaysWhy() {
         start("rgw.a", "one").status.put("start_failure", "port 80 is in use");
         pass(10);
-        assertThat(health()).contains("RGW_DOWN", "it cannot start: port 80 is in use");
+        assertThat(health()).contains("RGW_DOWN", "it cannot serve: port 80 is in use");
         assertThat(run("{'prefix':'status'}")).doesNotContain("daemon active");
+    }
+
+    @Test
+    void aBlocklistedGatewayIsDownAlthoughItReports() {
+        Gateway gateway = start("rgw.a", "one");
+        pass(5);
+        run("{'prefix':'osd blocklist','blocklistop':'add','addr':'192.0.2.1:0/" + lastId + "'}");
+        pass(10);
+        assertThat(health()).contains("RGW_DOWN", "it is blocklisted");
+        kill(gateway);
+        start("rgw.a", "one");
+        pass(5);
+        assertThat(health()).doesNotContain("RGW_DOWN");
     }
 
     @Test
