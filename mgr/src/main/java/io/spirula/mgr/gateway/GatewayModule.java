@@ -99,7 +99,8 @@ public final class GatewayModule implements ManagerModule {
         });
         List<GatewayReport> reports = daemons.of(ServiceDaemonRegistry.GATEWAYS).stream()
                 .map(daemon -> store.cluster().osdMap().isBlocklisted(daemon.addr())
- ? GatewayReport.of(daemon).asBlocklisted() : GatewayReport.of(daemon))
+                        ? GatewayReport.of(daemon).asBlocklisted()
+                        : GatewayReport.of(daemon))
                 .filter(this::mayRun)
                 .toList();
         boolean isNewManager = firstTickNanos == null

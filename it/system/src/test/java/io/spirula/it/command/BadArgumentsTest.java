@@ -81,6 +81,8 @@ class BadArgumentsTest {
                     // Upstream Ceph does not have these commands.
                     .filter(c -> Stream.of("pg explain", "osd ok-to-replace", "mon backup", "what-if")
                             .noneMatch(prefix -> c.json().contains('"' + prefix + '"')))
+                    .filter(c ->
+                            !c.json().contains("\"rgw gateway ") && !c.json().contains("\"health webhook "))
                     .toList();
             assertThat(ours.stream().map(Object::toString))
                     .as("record again: there are commands that are not recorded")

@@ -46,8 +46,17 @@ class CommandComparisonTest {
     private static final String CRUSH_VERSION = "20";
 
     /** The commands that upstream Ceph does not have. */
-    private static final List<String> OURS =
-            List.of("pg explain <pgid>", "osd ok-to-replace <ids>", "mon backup", "what-if <command>");
+    private static final List<String> OURS = List.of(
+            "pg explain <pgid>",
+            "osd ok-to-replace <ids>",
+            "mon backup",
+            "what-if <command>",
+            "rgw gateway ls",
+            "rgw gateway rm <name>",
+            "health webhook set",
+            "health webhook rm",
+            "health webhook status",
+            "health webhook test");
 
     private static final String[][] OPTIONS = {
         {"osd pool default size", "3"},
