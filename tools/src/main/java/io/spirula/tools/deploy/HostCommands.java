@@ -209,7 +209,7 @@ record HostCommands(Deployment deployment, String wrappingKey) {
             // Also needed if an interrupted run removed the monitor from the map: its store could never start again.
             deployment.run(host, name, "delete the monitor's store", HostScript.REMOVE_DAEMON.with("mon", name));
         }
-        new Maintenance(deployment, name, Duration.ZERO).end();
+        new Maintenance(deployment, name, Duration.ZERO).endForRemoval(host);
         deployment.cluster().run("osd crush rm", Map.of("name", name));
         if (host != null) {
             deployment.run(host, name, "delete the administrator's key", HostScript.REMOVE_ADMIN_KEYRING.with());

@@ -168,8 +168,20 @@ record Maintenance(Deployment deployment, String name, Duration timeout) {
                 .toList();
     }
 
+    /**
+     * Ends the maintenance of a host whose daemons have been removed, so that it can be added again.
+     *
+     * @param host null if it does not answer
+     */
+    void endForRemoval(@Nullable Host host) {
+        if (host != null && records(deployment).containsKey(name)) {
+            deployment.run(host, name, "end its maintenance", HostScript.EXIT_MAINTENANCE.with());
+        }
+        end();
+    }
+
     /** Deletes the host's record, and the flag that came with it. */
-    void end() {
+    private void end() {
         HostMaintenance record = records(deployment).get(name);
         if (record != null) {
             if (record.ownsFlag() && hasFlag()) {

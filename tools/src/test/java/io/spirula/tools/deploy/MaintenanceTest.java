@@ -99,11 +99,11 @@ class MaintenanceTest {
     @Test
     void aRemovedHostLeavesNeitherItsFlagNorItsRecord() {
         h2.enter(false);
-        cluster.lost.add("h2");
         cluster.osd(2).pgs = 0;
 
         new HostCommands(cluster.deployment).remove("h2");
 
+        assertThat(cluster.stopped).isEmpty();
         assertThat(cluster.noout).isEmpty();
         assertThat(cluster.keys).doesNotContainKey(HostMaintenance.KEYS + "h2");
     }
