@@ -202,13 +202,15 @@ record Maintenance(Deployment deployment, String name, Duration timeout) {
     /** Returns the names of the host's daemons that the cluster sees running. */
     private List<String> running() {
         List<String> osds = deployment.osdsOf(name);
-        List<String> monitors = Stream.concat(
-                        Stream.of(name),
-                        deployment.serverDisks().stream()
-                                .filter(disk -> disk.host().equals(name))
-                                .map(KnownDisk::monitor))
-                .toList();
-        List<String> metadataServers = List.of(Deployment.mdsName(name), KnownDisk.mdsName(name));
+        List<String> monitors = new ArrayList<>(List.of(name));
+        List<String> metadataServers = new ArrayList<>(List.of(Deployment.mdsName(name), KnownDisk.mdsName(name)));
+        deployment.serverDisks().stream()
+                .filter(disk -> disk.host().equals(name))
+                .forEach(disk -> monitors.add(disk.monitor()));
+        if (deployment.inventory().containsKey(name)) { // Units that the operator has named otherwise stop, too.
+            monitors.addAll(namesHere("mon metadata"));
+            metadataServers.addAll(namesHere("mds metadata"));
+        }
         return Stream.of(
                         deployment.quorum().stream().filter(monitors::contains).map(id -> "mon." + id),
                         deployment
@@ -227,6 +229,16 @@ record Maintenance(Deployment deployment, String name, Duration timeout) {
                 .toList();
     }
 
+    private List<String> namesHere(String metadataCommand) {
+        return deployment
+                .cluster()
+                .run(metadataCommand)
+                .valueStream()
+                .filter(daemon -> shortName(daemon.path("hostname")).equals(name))
+                .map(daemon -> daemon.path("name").asText())
+                .toList();
+    }
+
     /** Returns the names of the running S3 gateways of one host, or with null of all. */
     private List<String> gateways(@Nullable String host) {
         JsonNode all;
@@ -240,12 +252,17 @@ record Maintenance(Deployment deployment, String name, Duration timeout) {
         }
         return all.valueStream()
                 .filter(gateway -> gateway.path("up").asBoolean()
-                        && (host == null || gateway.path("host").asText().equals(host)))
+                        && (host == null || shortName(gateway.path("host")).equals(host)))
                 .map(gateway -> gateway.path("name")
                         .asText()
                         .replaceFirst("^rgw\\.", "")
                         .replace(' ', '_'))
                 .toList();
+    }
+
+    /** Returns a host's name as the CRUSH map has it. Daemons may report it with its domain. */
+    private static String shortName(JsonNode host) {
+        return host.asText().replaceFirst("\\..*", "");
     }
 
     private static List<String> ids(String type, List<String> daemons) {

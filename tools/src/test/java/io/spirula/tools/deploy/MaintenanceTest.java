@@ -52,6 +52,13 @@ class MaintenanceTest {
     }
 
     @Test
+    void aMonitorWithAnotherNameThanItsHostCounts() {
+        cluster.monitors.remove("h1");
+        cluster.monitors.put("a", "h2");
+        assertRefused(true, "would lose their quorum");
+    }
+
+    @Test
     void clientsAreBlockedOnlyOnRequest() {
         cluster.gateways.add("h2");
         assertRefused(false, "no other host runs an S3 gateway");

@@ -301,10 +301,14 @@ final class ModelCluster {
                         monitors.keySet().stream()
                                 .map(name -> Map.of("name", name))
                                 .toList());
+            case "mon metadata" ->
+                monitors.entrySet().stream()
+                        .map(monitor -> Map.of("name", monitor.getKey(), "hostname", monitor.getValue()))
+                        .toList();
             case "quorum_status" -> Map.of("quorum_names", quorum().toList());
             case "rgw gateway ls" ->
                 gateways.stream()
-                        .map(host -> Map.of("name", host, "host", host, "up", !stopped.contains(host)))
+                        .map(host -> Map.of("name", host, "host", host + ".example.org", "up", !stopped.contains(host)))
                         .toList();
             case "crash ls-new" ->
                 crashes.stream()
