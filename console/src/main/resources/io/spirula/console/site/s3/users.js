@@ -86,7 +86,8 @@ async function deleteKey(uid, user, name) {
     ],
     async run() {
       if (isOwn) {
-        await useKey(successor);
+        const { keys } = await admin('POST', 'user', { uid }); // Only the answer to a change has the secret keys.
+        await useKey(keys.find(key => key.access_key === successor.access_key));
       }
       return admin('DELETE', 'user', { key: '', uid, 'access-key': name });
     },
