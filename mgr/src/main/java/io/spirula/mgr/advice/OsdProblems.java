@@ -59,7 +59,7 @@ record OsdProblems(Evidence cluster) {
         List<String> reasons = new ArrayList<>(unreachable);
         reasons.addAll(lastWords);
         if (since == null || reasons.isEmpty()) {
-            reasons.add(since == null ? "It has never started." : verdict(osd.daemon(), since));
+            reasons.add(since == null ? "It has never started." : verdict(osd, since));
         }
         reasons.addAll(disk);
         if (!row.isIn()) {
@@ -97,8 +97,8 @@ record OsdProblems(Evidence cluster) {
     }
 
     /** Returns why the monitors have marked the OSD down. Only the cluster log has that. */
-    private String verdict(String daemon, Instant since) {
-        String subject = daemon + " ";
+    private String verdict(Installation osd, Instant since) {
+        String subject = osd.daemon() + " ";
         List<String> texts = cluster.log().reversed().stream()
                 .filter(entry -> entry.text().startsWith(subject))
                 .filter(entry -> Duration.between(entry.stamp(), since).abs().compareTo(NEAR) < 0)
@@ -106,7 +106,10 @@ record OsdProblems(Evidence cluster) {
                 .toList();
         for (String text : texts) {
             if (text.startsWith("marked itself down")) {
-                return "It has marked itself down, as it does when it is stopped.";
+                // The OSD's last log entry can be lost, for example with a monitor on the same disk.
+                return cluster.serverRuns(osd)
+                        ? "It has marked itself down while its server runs on. Usually its disk has failed or is gone."
+                        : "It has marked itself down, as it does when it is stopped or its store fails.";
             } else if (text.startsWith("marked down after no beacon")) {
                 return "It has stopped reporting to the monitors. Its process has ended, or its host is down.";
             } else if (text.startsWith("failed ") && text.contains("connection refused")) {

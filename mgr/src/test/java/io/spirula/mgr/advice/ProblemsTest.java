@@ -107,6 +107,9 @@ class ProblemsTest {
         List<Problem> problems = cluster.problems();
         assertThat(problems.get(0).reasons().getFirst()).contains("marked itself down");
         assertThat(problems.get(1).reasons().getFirst()).contains("reported failed by osd.0, osd.1,");
+        cluster.hosts = List.of("node0", "node0", "node0");
+        cluster.deployment = TroubledCluster.SERVER;
+        assertThat(cluster.problems().getFirst().reasons().getFirst()).contains("its disk has failed");
     }
 
     @Test
