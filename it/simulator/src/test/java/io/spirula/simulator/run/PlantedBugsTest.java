@@ -1,4 +1,4 @@
-package io.spirula.simulator;
+package io.spirula.simulator.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

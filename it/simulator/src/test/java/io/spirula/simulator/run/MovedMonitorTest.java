@@ -1,9 +1,12 @@
-package io.spirula.simulator;
+package io.spirula.simulator.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.types.EntityAddr;
 import io.spirula.librados.Rados;
+import io.spirula.simulator.SimCluster;
+import io.spirula.simulator.SimMonitor;
+import io.spirula.simulator.Simulation;
 import java.time.Duration;
 import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
