@@ -103,8 +103,10 @@ record Installation(String daemon, Map<String, String> metadata) {
                 : Step.run(text, host(), line("journalctl", "-n", "30", "-u", unit()));
     }
 
+    /** Returns the daemon's service, or nothing if systemctl would take its name for an option, pattern or target. */
     private String unit() {
-        return value(DeploymentMetadata.UNIT);
+        String unit = value(DeploymentMetadata.UNIT);
+        return unit.matches("\\w[\\w@:.\\\\-]*") && !unit.endsWith(".target") ? unit : "";
     }
 
     private String vstartName() {

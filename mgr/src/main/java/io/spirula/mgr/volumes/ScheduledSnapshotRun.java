@@ -68,8 +68,9 @@ record ScheduledSnapshotRun(Instant due, Instant now, SnapshotRetention retentio
         SortedMap<String, Boolean> all = directory.list();
         NavigableMap<Instant, String> scheduled = scheduled(all);
         int room = limit - 1 - (all.size() - scheduled.size()); // One place stays free for the next snapshot.
+        int kept = room > 0 ? room : Integer.MAX_VALUE; // No removal could make room, as with a limit of 0.
         int pruned = 0;
-        for (Instant time : retention.expired(scheduled.navigableKeySet(), room > 0 ? room : limit)) {
+        for (Instant time : retention.expired(scheduled.navigableKeySet(), kept)) {
             pruned += directory.remove(scheduled.getOrDefault(time, "")) ? 1 : 0;
         }
         return pruned;

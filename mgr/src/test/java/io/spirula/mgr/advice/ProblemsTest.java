@@ -82,8 +82,8 @@ class ProblemsTest {
         assertThat(commands(only()))
                 .as("release 0.1.0 does not say how it was started")
                 .isEmpty();
-        cluster.deployment = Map.of("deployment_unit", "x'; reboot\n");
-        assertThat(commands(only())).startsWith("node0: systemctl restart 'x'\\''; reboot?'");
+        cluster.deployment = Map.of("deployment_dir", "x'; reboot\n");
+        assertThat(commands(only())).startsWith("node0: vstart restart --dir 'x'\\''; reboot?' osd.1");
     }
 
     @Test
