@@ -101,9 +101,32 @@ record GatewayCommands(Deployment deployment) {
             Host.ScriptResult result = host.run(probe);
             return result.isOk() ? null : result.error();
         });
+        deployment.await("health watches " + id, START, () -> whyUnwatched(name));
         if (!deployment.isDryRun()) {
             deployment.out().println(name + ": the gateway serves S3 on port " + String.join(" and ", ports));
         }
+    }
+
+    /** Returns null once the manager lists a host's gateway as up. Only from then on would health report its loss. */
+    private @Nullable String whyUnwatched(String name) {
+        try {
+            return deployment
+                            .cluster()
+                            .run("rgw gateway ls")
+                            .valueStream()
+                            .anyMatch(ofHost(name)
+                                    .and(gateway -> gateway.path("up").asBoolean()))
+                    ? null
+                    : "it has not reported to the manager";
+        } catch (DeployException e) { // The manager of release 0.1 keeps no list.
+            deployment.out().println("warning: health may not watch rgw." + name + ": " + e.getMessage());
+            return null;
+        }
+    }
+
+    private static Predicate<JsonNode> ofHost(String name) {
+        Pattern own = Pattern.compile("(rgw\\.)?" + Pattern.quote(name) + "(:\\d+)?");
+        return gateway -> own.matcher(gateway.path("name").asText()).matches();
     }
 
     private String centralFrontends(EntityName entity) {
@@ -131,11 +154,7 @@ record GatewayCommands(Deployment deployment) {
             throw new DeployException(name + " runs 'spirula server': restart it with --no-gateway, and then run"
                     + " 'ceph rgw gateway rm rgw." + name + "'");
         }
-        Pattern own = Pattern.compile("(rgw\\.)?" + Pattern.quote(name) + "(:\\d+)?");
-        remove(
-                deployment.member(name),
-                name,
-                gateway -> own.matcher(gateway.path("name").asText()).matches());
+        remove(deployment.member(name), name, ofHost(name));
     }
 
     /**

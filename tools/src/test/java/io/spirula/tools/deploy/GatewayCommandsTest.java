@@ -25,6 +25,17 @@ class GatewayCommandsTest {
     }
 
     @Test
+    void aGatewayIsAddedOnlyOnceHealthWouldReportItsLoss() {
+        fake.answers.put("auth get-or-create-key", "{\"key\": \"AQAAAAAAAAAAABAAAAAAAAAAAAAAAAAAAAAAAA==\"}");
+        Frontend frontend = new Frontend(8000, null, null);
+        fake.answers.put("rgw gateway ls", "[{\"name\": \"rgw.h2\", \"up\": false}]");
+        assertThatThrownBy(() -> gateways.add("h2", frontend)).hasMessageContaining("has not reported to the manager");
+
+        fake.answers.put("rgw gateway ls", "[{\"name\": \"rgw.h2\", \"up\": true}]");
+        gateways.add("h2", frontend);
+    }
+
+    @Test
     void aPortThatCephConfWouldOverrideIsRefused() {
         hosts.answers.put(HostScript.CHECK_GATEWAY, (_, _) -> "beast port=80");
 
