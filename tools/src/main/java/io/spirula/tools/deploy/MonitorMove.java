@@ -50,14 +50,12 @@ record MonitorMove(Deployment deployment, Map<String, HostIdentity> moved) {
             return;
         }
         stores.values().forEach(store -> inject(store, withNewAddresses(store.map)));
-        if (deployment.isInMaintenance(name)) {
-            return;
-        }
+        // The cluster may not answer before this monitor is back. On a host in maintenance, the unit does not start.
         deployment.run(host.host(), name, "start mon." + name, HostScript.RESUME_MONITOR.with(name));
         deployment.await(
                 "mon." + name + " is in the quorum",
                 START,
-                () -> deployment.quorum().contains(name) ? null : "it is not");
+                () -> deployment.quorum().contains(name) || deployment.isInMaintenance(name) ? null : "it is not");
     }
 
     /**
@@ -79,6 +77,13 @@ record MonitorMove(Deployment deployment, Map<String, HostIdentity> moved) {
                         + " has none: also name each monitor's host that has a new address");
             }
             MonMap known = newest(stores);
+            if (local.stream()
+                    .map(Deployment::fsidOf)
+                    .anyMatch(
+                            fsid -> !fsid.isEmpty() && !fsid.equals(known.fsid().toString()))) {
+                throw new DeployException("mon." + String.join(", mon.", stores.keySet())
+                        + " is of another cluster than this host's ceph.conf, so nothing was changed");
+            }
             Map<String, Host> others = new TreeMap<>();
             for (MonInfo monitor : known.members()) {
                 Host host = deployment.hosts().apply(monitor.addrs().front().host());
@@ -101,16 +106,15 @@ record MonitorMove(Deployment deployment, Map<String, HostIdentity> moved) {
             }
             local.forEach(host -> deployment.run(host, "this host", "write /etc/ceph/ceph.conf", conf));
         } finally {
-            stores.values().forEach(this::resume);
+            stores.values().forEach(store -> resume(store.name, store.host));
         }
         deployment.retry("the monitors have a quorum", START, deployment::quorum);
     }
 
     /** Reports a failure without throwing it, so that the other monitors start, too. */
-    private void resume(Store store) {
+    private void resume(String name, Host host) {
         try {
-            deployment.run(
-                    store.host, store.name, "start mon." + store.name, HostScript.RESUME_MONITOR.with(store.name));
+            deployment.run(host, name, "start mon." + name, HostScript.RESUME_MONITOR.with(name));
         } catch (DeployException e) {
             deployment.out().println("warning: " + e.getMessage());
         }
@@ -137,8 +141,14 @@ record MonitorMove(Deployment deployment, Map<String, HostIdentity> moved) {
     }
 
     private void stop(String name, Host host, Map<String, Store> stores) {
-        String map = deployment.run(
-                host, name, "stop mon." + name + " and read its map", HostScript.EXTRACT_MONMAP.with(name));
+        String map;
+        try {
+            map = deployment.run(
+                    host, name, "stop mon." + name + " and read its map", HostScript.EXTRACT_MONMAP.with(name));
+        } catch (DeployException e) {
+            resume(name, host); // The script may have stopped it.
+            throw e;
+        }
         if (!map.isEmpty()) {
             stores.put(
                     name,

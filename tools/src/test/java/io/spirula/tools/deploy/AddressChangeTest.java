@@ -106,6 +106,44 @@ class AddressChangeTest {
     }
 
     @Test
+    void aMonitorThatTheQuorumNeedsStartsBeforeTheClusterIsAskedAgain() {
+        hosts.names.put("10.0.0.9", "h1");
+        hosts.monitors("h1=10.0.0.1", "h2=10.0.0.2", "-h3=10.0.0.3");
+        hosts.answers.put(HostScript.INJECT_MONMAP, (_, _) -> {
+            hosts.hasQuorum = false;
+            return "";
+        });
+        fake.atPause = () -> hosts.hasQuorum = hosts.changes.contains("h1 RESUME_MONITOR [h1]");
+
+        new AddressChange(hosts.deployment, true, List.of()).run(Map.of("h1", "10.0.0.9"));
+
+        assertThat(hosts.deployment.inventory()).containsEntry("h1", "10.0.0.9");
+    }
+
+    @Test
+    void aMonitorWhoseMapCannotBeReadIsStartedAgain() {
+        hosts.hasQuorum = false;
+        hosts.answers.put(HostScript.EXTRACT_MONMAP, (_, _) -> "!no wrapping key");
+
+        assertThatThrownBy(() -> setAddress(hosts.deployment, "h1 10.0.0.1")).hasMessageContaining("no wrapping key");
+
+        assertThat(hosts.changes).containsExactly("h1 EXTRACT_MONMAP [h1]", "h1 RESUME_MONITOR [h1]");
+    }
+
+    @Test
+    void withoutAQuorumTheMonitorsOfAnotherClusterKeepTheirMaps() {
+        hosts.names.putAll(Map.of("10.7.0.1", "h1", "10.7.0.9", "here"));
+        hosts.hasQuorum = false;
+        hosts.answers.put(HostScript.PRINT_FSID, (_, _) -> ScriptedHosts.FSID.replace('5', '6'));
+        var change = new AddressChange(
+                hosts.deployment, false, List.of(hosts.deployment.hosts().apply("10.7.0.9")));
+
+        assertThatThrownBy(() -> change.run(Map.of("h1", "10.7.0.1"))).hasMessageContaining("another cluster");
+
+        assertThat(hosts.changes).containsExactly("h1 EXTRACT_MONMAP [h1]", "h1 RESUME_MONITOR [h1]");
+    }
+
+    @Test
     void aDryRunWithoutAQuorumStopsNoMonitor() {
         hosts.renumber("10.0.0.1", "10.7.0.1");
         hosts.hasQuorum = false;
