@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,8 +49,9 @@ public record HostAddresses(List<Address> all) {
      * One address of an interface.
      *
      * @param isDeprecated whether Linux avoids the address as a source; keepalived marks its IPv6 addresses so
+     * @param isDown whether the interface is down or has no carrier, as after a power failure until the switch is back
      */
-    public record Address(InetAddress ip, int prefixBits, String device, boolean isOnLoopback, boolean isDeprecated) {
+    public record Address(InetAddress ip, int prefixBits, String device, boolean isOnLoopback, boolean isDeprecated, boolean isDown) {
         /** Returns whether the address has no subnet, as floating addresses by default have none. */
         boolean isSingle() {
             return prefixBits == ip.getAddress().length * Byte.SIZE;
@@ -61,8 +63,8 @@ public record HostAddresses(List<Address> all) {
     }
 
     /**
-     * Lists this host's addresses. Leaves out those of interfaces that are down, link-local ones, temporary ones, which
-     * expire within days, and those that have not passed IPv6's detection of duplicates.
+     * Lists this host's addresses. Leaves out link-local ones, temporary ones, which expire within days, and
+     * those that have not passed IPv6's detection of duplicates.
      *
      * @throws UncheckedIOException if the interfaces cannot be listed
      */
@@ -73,7 +75,13 @@ public record HostAddresses(List<Address> all) {
             for (NetworkInterface device : NetworkInterface.networkInterfaces()
                     .sorted(Comparator.comparingInt(NetworkInterface::getIndex))
                     .toList()) {
-                if (!device.isUp()) {
+                boolean isDown;
+                boolean isLoopback;
+                try {
+                    isDown = !device.isUp();
+                    isLoopback = device.isLoopback();
+                } catch (SocketException removed) { // The interfaces of containers come and go.
+                    LOG.debug("leaving out the interface {}: {}", device.getName(), removed.getMessage());
                     continue;
                 }
                 // Java lists an interface's IPv4 addresses in the reverse of Linux's order, which has the oldest first.
@@ -87,8 +95,8 @@ public record HostAddresses(List<Address> all) {
                                 ip,
                                 one.getNetworkPrefixLength(),
                                 device.getName(),
-                                device.isLoopback(),
-                                (state & DEPRECATED) != 0));
+                                isLoopback,
+                                (state & DEPRECATED) != 0, isDown));
                     }
                 }
                 if (found.stream().filter(one -> flags.containsKey(one.ip())).count() > 1) {
@@ -151,6 +159,7 @@ public record HostAddresses(List<Address> all) {
                 .min(Comparator.comparing((Address one) -> !preferred.contains(one.ip()))
                         .thenComparing(
                                 one -> one.ip().isLoopbackAddress() || one.ip().isLinkLocalAddress())
+                        .thenComparing(Address::isDown)
                         .thenComparing(Address::isDeprecated)
                         .thenComparing(Address::isOnLoopback)
                         .thenComparing(Address::isSingle))

@@ -23,14 +23,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 class BindAddressPickerTest {
     private static final String DUAL = "lo:127.0.0.1/8 eth0:10.1.2.3/24 eth1:192.168.7.9/24 eth1:fd12::7/64";
 
-    /** Parses words such as {@code eth0:10.0.0.1/24}. A trailing {@code !} marks a deprecated address. */
+    /** Parses words such as {@code eth0:10.0.0.1/24}. A trailing {@code !} means deprecated, and {@code ?} down. */
     private static HostAddresses host(String addresses) {
         return new HostAddresses(Stream.of(addresses.split(" "))
                 .map(word -> {
-                    String[] parts = word.replace("!", "").split(":", 2);
+                    String[] parts = word.replaceAll("[!?]", "").split(":", 2);
                     IpNetwork address = requireNonNull(IpNetwork.parse(parts[1]));
                     return new HostAddresses.Address(
-                            address.base(), address.prefixBits(), parts[0], parts[0].equals("lo"), word.endsWith("!"));
+                            address.base(), address.prefixBits(), parts[0], parts[0].equals("lo"), word.endsWith("!"), word.endsWith("?"));
                 })
                 .toList());
     }
@@ -75,6 +75,13 @@ class BindAddressPickerTest {
         assertThat(choose("public_network = " + network, addresses))
                 .as(situation)
                 .isEqualTo(own);
+    }
+
+    @Test
+    void anInterfaceWithoutCarrierIsTheLastResort() {
+        String network = "public_network = 10.0.0.0/24";
+        assertThat(choose(network, "eth0:10.0.0.1/24? eth1:10.0.0.2/24")).isEqualTo("10.0.0.2");
+        assertThat(choose(network, "lo:127.0.0.1/8 eth0:10.0.0.1/24?")).isEqualTo("10.0.0.1");
     }
 
     @Test
