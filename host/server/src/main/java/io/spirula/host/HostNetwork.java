@@ -54,7 +54,8 @@ final class HostNetwork {
             return canonical(host.towards(peer.toSocketAddress().getAddress())
                     .orElseThrow(() -> new IOException("there is no route to the monitor at " + peer.hostPort())));
         }
-        Predicate<HostAddresses.Address> isShared = one -> !one.isDown() && !one.ip().isLoopbackAddress()
+        Predicate<HostAddresses.Address> isShared = one -> !one.isDown()
+                && !one.ip().isLoopbackAddress()
                 && !one.ip().isLinkLocalAddress()
                 && !LOCAL_BRIDGES.matcher(one.device()).matches();
         return canonical(host.towards(ELSEWHERE)

@@ -713,6 +713,7 @@ public final class MonDaemon {
                                 .tick(
                                         osdmap.map(),
                                         reports.digest().osds(),
+                                        !answeringManager().isEmpty(),
                                         env.clock().nanoTime());
                         health.tick();
                         manager.sendState();
@@ -725,12 +726,16 @@ public final class MonDaemon {
         }
     }
 
+    private EntityAddrs answeringManager() {
+        return reports.isOverdue() ? EntityAddrs.NONE : mgrmap.map().activeAddrs();
+    }
+
     private void checkUnreachableOsds(Consumer<HealthCheck> add) {
         if (proposals.isLeading()) {
             UnreachableOsdHealth.check(
                     osdReports.unreachable(),
                     osdmap.map(),
-                    reports.isOverdue() ? EntityAddrs.NONE : mgrmap.map().activeAddrs(),
+                    answeringManager(),
                     osd -> osdmap.metadata(osd).getOrDefault("hostname", "an unknown host"),
                     env.config(),
                     add);

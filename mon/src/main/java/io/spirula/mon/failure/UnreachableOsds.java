@@ -52,12 +52,13 @@ public final class UnreachableOsds {
      * Drops old reports, and notes which OSDs have not reported to the manager since the last tick.
      *
      * @param stats the manager's last report of each OSD
+     * @param hasManager whether a manager is active and answers; otherwise the silence is not the OSDs' fault
      */
-    public void tick(OsdMap map, Map<Integer, OsdStat> stats, long nowNanos) {
+    public void tick(OsdMap map, Map<Integer, OsdStat> stats, boolean hasManager, long nowNanos) {
         reports.values().removeIf(report -> nowNanos - report.atNanos > EXPIRY_NANOS);
         Duration passed = Duration.ofNanos(Math.min(nowNanos - tickNanos, TICK_MAX.toNanos()));
         tickNanos = nowNanos;
-        silences.keySet().removeIf(osd -> !map.isUp(osd));
+        silences.keySet().removeIf(osd -> !hasManager || !map.isUp(osd));
         for (int osd = 0; osd < map.maxOsd(); osd++) {
             if (map.isUp(osd)) {
                 int upFrom = map.osd(osd).info().upFrom();

@@ -51,7 +51,8 @@ public record HostAddresses(List<Address> all) {
      * @param isDeprecated whether Linux avoids the address as a source; keepalived marks its IPv6 addresses so
      * @param isDown whether the interface is down or has no carrier, as after a power failure until the switch is back
      */
-    public record Address(InetAddress ip, int prefixBits, String device, boolean isOnLoopback, boolean isDeprecated, boolean isDown) {
+    public record Address(
+            InetAddress ip, int prefixBits, String device, boolean isOnLoopback, boolean isDeprecated, boolean isDown) {
         /** Returns whether the address has no subnet, as floating addresses by default have none. */
         boolean isSingle() {
             return prefixBits == ip.getAddress().length * Byte.SIZE;
@@ -63,8 +64,8 @@ public record HostAddresses(List<Address> all) {
     }
 
     /**
-     * Lists this host's addresses. Leaves out link-local ones, temporary ones, which expire within days, and
-     * those that have not passed IPv6's detection of duplicates.
+     * Lists this host's addresses. Leaves out link-local ones, temporary ones, which expire within days, and those that
+     * have not passed IPv6's detection of duplicates.
      *
      * @throws UncheckedIOException if the interfaces cannot be listed
      */
@@ -96,7 +97,8 @@ public record HostAddresses(List<Address> all) {
                                 one.getNetworkPrefixLength(),
                                 device.getName(),
                                 isLoopback,
-                                (state & DEPRECATED) != 0, isDown));
+                                (state & DEPRECATED) != 0,
+                                isDown));
                     }
                 }
                 if (found.stream().filter(one -> flags.containsKey(one.ip())).count() > 1) {

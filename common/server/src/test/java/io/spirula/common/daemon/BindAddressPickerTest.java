@@ -30,7 +30,12 @@ class BindAddressPickerTest {
                     String[] parts = word.replaceAll("[!?]", "").split(":", 2);
                     IpNetwork address = requireNonNull(IpNetwork.parse(parts[1]));
                     return new HostAddresses.Address(
-                            address.base(), address.prefixBits(), parts[0], parts[0].equals("lo"), word.endsWith("!"), word.endsWith("?"));
+                            address.base(),
+                            address.prefixBits(),
+                            parts[0],
+                            parts[0].equals("lo"),
+                            word.endsWith("!"),
+                            word.endsWith("?"));
                 })
                 .toList());
     }
