@@ -62,7 +62,7 @@ public record Evidence(
     }
 
     Installation osd(int osd) {
-        return new Installation("osd." + osd, state.metadata().ofOsd(osd));
+        return new Installation("osd." + osd, state.metadata().ofOsd(osd)).confirmedBy(leader());
     }
 
     Installation monitor(String name) {

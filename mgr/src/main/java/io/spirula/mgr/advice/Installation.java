@@ -61,6 +61,18 @@ record Installation(String daemon, Map<String, String> metadata) {
         return new Installation(name, inherited);
     }
 
+    /**
+     * Returns this installation without the directories of programs that differ from those of a trusted one. A daemon
+     * must not be able to choose what an administrator runs.
+     */
+    Installation confirmedBy(Installation trusted) {
+        Map<String, String> confirmed = new TreeMap<>(metadata);
+        Stream.of(DeploymentMetadata.BIN, DeploymentMetadata.VSTART_DIR)
+                .filter(key -> !value(key).equals(trusted.value(key)))
+                .forEach(confirmed::remove);
+        return new Installation(daemon, confirmed);
+    }
+
     /** Returns a command line for a program of the distribution. Those of a package are in the path. */
     String program(String name, String... arguments) {
         String bin = value(DeploymentMetadata.BIN);
@@ -103,10 +115,10 @@ record Installation(String daemon, Map<String, String> metadata) {
                 : Step.run(text, host(), line("journalctl", "-n", "30", "-u", unit()));
     }
 
-    /** Returns the daemon's service, or nothing if systemctl would take its name for an option, pattern or target. */
+    /** Returns the daemon's service, or nothing if the name is an option, a pattern, a target or a foreign service. */
     private String unit() {
         String unit = value(DeploymentMetadata.UNIT);
-        return unit.matches("\\w[\\w@:.\\\\-]*") && !unit.endsWith(".target") ? unit : "";
+        return unit.matches("(ceph|spirula)[\\w@:.\\\\-]*") && !unit.endsWith(".target") ? unit : "";
     }
 
     private String vstartName() {

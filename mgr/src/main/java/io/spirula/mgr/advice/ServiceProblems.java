@@ -74,7 +74,8 @@ record ServiceProblems(Evidence cluster) {
         for (MdsInfo mds : map.daemons().values()) {
             if (mds.isLaggy()) {
                 var daemon = new Installation(
-                        "mds." + mds.name(), cluster.state().metadata().ofMds(mds.gid()));
+                                "mds." + mds.name(), cluster.state().metadata().ofMds(mds.gid()))
+                        .confirmedBy(cluster.leader());
                 String effect = mds.holdsRank()
                         ? "The clients of "
                                 + map.fileSystem(map.roleOf(mds.gid())).name() + " wait for it."

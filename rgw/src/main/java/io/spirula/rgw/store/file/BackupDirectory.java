@@ -68,8 +68,8 @@ record BackupDirectory(Path path) {
     }
 
     /**
-     * Refuses a directory in which other users could place links, and so direct writes and deletions elsewhere, or read
-     * the keys. Also refuses one that has other files than those of a backup.
+     * Refuses a directory in which users outside of its group could place links, and so direct writes and deletions
+     * elsewhere, or read the keys. Also refuses one that has other files than those of a backup.
      */
     void requireUsable() throws IOException {
         if (storeId() == null) {
