@@ -45,6 +45,8 @@ for program in useradd setpriv pgrep; do
   command -v $program > /dev/null || fail "install the program $program first"
 done
 
+[ -d $home ] || [ ! -d $home.old ] || mv $home.old $home # An interrupted run has left the operator's jars there.
+
 # The daemons go on running until the copy is complete.
 rm -rf $home.new
 cp -R "$source" $home.new

@@ -56,8 +56,16 @@ restore() {
 }
 
 case ${1-}/${DPKG_HOOK_ACTION-} in
-  provide/*) provide ;;
+  provide/*)
+    if [ -e /etc/ceph/ceph.conf ]; then rm -rf $saved; else restore; fi
+    provide
+    ;;
   withdraw/*)
+    # The hooks go with this package, so nothing would restore the keys if ceph-common were purged next.
+    if [ -e $purge_script ] && [ -e /etc/ceph/ceph.conf ]; then
+      [ -e $saved ] || save
+      echo "spirula: $saved keeps /etc/ceph, which a purge of ceph-common deletes"
+    fi
     for_each_link remove_link
     [ "$(cat $target 2> /dev/null)" != "$(cat $own_target)" ] || rm $target
     ;;

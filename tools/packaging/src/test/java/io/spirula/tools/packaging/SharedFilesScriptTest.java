@@ -58,6 +58,14 @@ class SharedFilesScriptTest {
     }
 
     @Test
+    void theKeysOutliveAPurgeOfBothPackages() throws Exception {
+        run("touch etc/ceph/ceph.conf; sh script withdraw; " + PURGE);
+        assertThat(root.resolve("etc/ceph.before-purge/ceph/keyring")).hasContent("secret");
+        run("sh script provide");
+        assertThat(root.resolve("etc/ceph/keyring")).hasContent("secret");
+    }
+
+    @Test
     void theNextPurgeRestoresWhatAnInterruptedOneHasDeleted() throws Exception {
         run("sh script before-dpkg; rm etc/ceph/keyring; sh script before-dpkg; " + PURGE + "; sh script after-dpkg");
         assertThat(root.resolve("etc/ceph/keyring")).hasContent("secret");
