@@ -15,12 +15,9 @@ import java.util.Map;
  * @param given the new disk as the operator has named it
  */
 record OsdReplacement(Deployment deployment, String id, OsdLayout given) {
-    /** The config-key entries with the uuid and the path of each OSD's last successor, for a repeated command. */
-    private static final String SUCCESSORS = "spirula/successor/";
-
     /** Returns whether an earlier run has removed the OSD, and says so. */
     boolean isComplete() {
-        List<String> note = successor();
+        List<String> note = successor().note();
         JsonNode owner = note.isEmpty() ? null : new OsdCommands(deployment).owner(note.getFirst());
         if (owner == null
                 || !note.getLast().equals(given.data())
@@ -29,12 +26,6 @@ record OsdReplacement(Deployment deployment, String id, OsdLayout given) {
         }
         deployment.out().println("osd." + owner.path("osd").asText() + " has replaced osd." + id + " already");
         return true;
-    }
-
-    /** Returns the successor's uuid, the uuid of the old disk, and the successor's path, or nothing. */
-    private List<String> successor() {
-        String note = deployment.values(SUCCESSORS).get(id);
-        return note == null ? List.of() : List.of(note.split(" ", 3));
     }
 
     /**
@@ -62,17 +53,14 @@ record OsdReplacement(Deployment deployment, String id, OsdLayout given) {
         JsonNode entry = osds.entry(id);
         JsonNode owner = osds.owner(uuid);
         if (owner != null && !owner.path("osd").asText().equals(id)) {
-            if (!isSuccessor(uuid, entry)) {
+            if (!successor().is(uuid, entry)) {
                 throw new DeployException(layout.data() + " has the data of osd."
                         + owner.path("osd").asText() + ": give an empty disk or directory, or only remove the old one"
                         + " with 'spirula remove-osd " + id + "'");
             }
             fillFirst(host, name, layout, uuid);
         } else if (owner == null && Deployment.isUp(entry)) {
-            String note = String.join(" ", uuid, entry.path("uuid").asText(), given.data());
-            if (!deployment.isDryRun()) {
-                deployment.cluster().run("config-key set", Map.of("key", SUCCESSORS + id, "val", note));
-            }
+            successor().record(uuid, entry, given.data());
             fillFirst(host, name, layout, uuid);
         } else {
             if (owner == null) {
@@ -86,13 +74,8 @@ record OsdReplacement(Deployment deployment, String id, OsdLayout given) {
         }
     }
 
-    /** Returns whether an earlier run was for this disk and this OSD. A later OSD may have got the same id. */
-    private boolean isSuccessor(String uuid, JsonNode entry) {
-        List<String> note = successor();
-        return note.size() == 3
-                && note.getFirst().equals(uuid)
-                && (note.get(1).equals(entry.path("uuid").asText())
-                        || Deployment.texts(entry.path("state")).contains("destroyed"));
+    private OsdSuccessor successor() {
+        return new OsdSuccessor(deployment, id);
     }
 
     private void fillFirst(Host host, String name, OsdLayout layout, String uuid) {

@@ -47,7 +47,7 @@ record ServerDiskReplacement(
         }
         deployment.out().println(disk + " is osd." + added.osd() + ", and takes the place of osd." + id);
         new OsdCommands(deployment).awaitSize(added.osd());
-        new OsdRemoval(deployment).remove(id);
+        new OsdSuccessor(deployment, id).handOverTo(added.uuid().toString(), disk.toString());
     }
 
     /** Makes the server's checks for a disk that it has not taken yet, and prints the steps. */

@@ -8,6 +8,7 @@ import java.net.NetworkInterface;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +20,9 @@ import java.util.concurrent.CompletableFuture;
 record SshHost(List<String> prefix) implements Host {
     private static final String SSH =
             "ssh -o BatchMode=yes -o ConnectTimeout=10 -o ServerAliveInterval=5 -o ServerAliveCountMax=3";
+
+    /** The time for one script. The longest ones create a file system or install the package. */
+    private static final Duration DEADLINE = Duration.ofMinutes(30);
 
     /** The commands in /usr/bin may be those of Ceph's package ceph-common. */
     private static final String OWN_COMMANDS_FIRST = "PATH=/usr/lib/spirula/bin:$PATH\n";
@@ -78,7 +82,13 @@ record SshHost(List<String> prefix) implements Host {
             } catch (IOException e) {
                 // The command ended before it read everything. Its exit code and output tell why.
             }
-            return new ScriptResult(process.waitFor(), out.join(), error.join());
+            if (!process.waitFor(DEADLINE)) {
+                process.descendants().forEach(ProcessHandle::destroy);
+                process.destroy();
+                throw new DeployException("a step has not ended within " + DEADLINE.toMinutes()
+                        + " minutes: look for a hanging disk on its host, and run the same command again");
+            }
+            return new ScriptResult(process.exitValue(), out.join(), error.join());
         } catch (IOException e) {
             throw new DeployException("can't run " + command.getFirst() + ": " + e.getMessage());
         } catch (InterruptedException e) {

@@ -47,7 +47,8 @@ if [ -z "$keyring" ]; then
   fi
   # The user ceph may have had another id on the former system. The owner of 'done' changes last.
   if [ "$(stat -c %u "$directory/done")" != "$(id -u ceph)" ]; then
-    find "$directory/" ${db:+"$db_directory/db"} ! -path "$directory/done" -exec chown -h ceph:ceph {} +
+    # With -execdir, a directory that is replaced by a link meanwhile cannot lead elsewhere.
+    find "$directory/." ${db:+"$db_directory/db"} ! -path "$directory/./done" -execdir chown -h ceph:ceph {} +
     chown -h ceph:ceph "$directory/done"
   fi
 fi

@@ -67,6 +67,20 @@ class OsdRemovalTest {
     }
 
     @Test
+    void aRepeatedReplacementOnAServerSparesALaterOsdWithTheSameId() {
+        ModelCluster servers = new ModelCluster(true);
+        OsdSuccessor successor = new OsdSuccessor(servers.deployment, "2");
+        successor.handOverTo(ModelCluster.uuid(3), "/mnt/disk3");
+        assertThat(servers.osds).doesNotContainKey(2);
+        servers.osds.put(2, new ModelCluster(true).osd(2));
+        servers.osd(2).uuid = ModelCluster.uuid(50);
+
+        successor.handOverTo(ModelCluster.uuid(3), "/mnt/disk3");
+
+        assertThat(servers.osds).containsKey(2);
+    }
+
+    @Test
     void aRepeatedReplacementSparesALaterOsdWithTheSameId() {
         replace(cluster.deployment);
         cluster.osds.put(2, new ModelCluster(false).osd(3));
