@@ -123,7 +123,7 @@ record OsdProblems(Evidence cluster) {
                         .sorted()
                         .toList();
                 return "It was reported failed by " + (reporters.isEmpty() ? "its peers" : String.join(", ", reporters))
-                        + ", whose heartbeats it did not answer. It hangs, or its host or network is down.";
+                        + ", whose heartbeats it did not answer. It hangs, or its host or network is down." + " If a firewall blocks it, this page says so within a minute.";
             }
         }
         return "The recent cluster log does not say why.";
@@ -146,7 +146,7 @@ record OsdProblems(Evidence cluster) {
                     Installation.line("ls", "-l", osd.directory())));
         } else {
             steps.add(Installation.restart(List.of(osd)));
-            steps.add(osd.log("If it ends again, its log has the reason."));
+            steps.add(osd.log("If it fails again, its log has the reason."));
         }
         if (!isDiskFault) {
             steps.add(replace(id, "If the disk has failed, replace it."));

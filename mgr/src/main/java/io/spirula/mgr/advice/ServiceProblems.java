@@ -77,8 +77,8 @@ record ServiceProblems(Evidence cluster) {
                                 "mds." + mds.name(), cluster.state().metadata().ofMds(mds.gid()))
                         .confirmedBy(cluster.leader());
                 String effect = mds.holdsRank()
-                        ? "The clients of "
-                                + map.fileSystem(map.roleOf(mds.gid())).name() + " wait for it."
+                        ? "It is the metadata server of the file system "
+                                + map.fileSystem(map.roleOf(mds.gid())).name() + ", whose clients wait for it."
                         : "It was a standby.";
                 outages.add(outage(
                         daemon,
@@ -155,7 +155,7 @@ record ServiceProblems(Evidence cluster) {
             steps.add(daemon.log("The server starts it again by itself." + ofDisk + " The log says why that fails."));
         } else {
             steps.add(Installation.restart(List.of(daemon)));
-            steps.add(daemon.log("If it ends again, its log has the reason."));
+            steps.add(daemon.log("If it fails again, its log has the reason."));
         }
         steps.addAll(more);
         List<Problem.Fact> facts = List.of(Problem.Fact.of("Host", daemon.host()));

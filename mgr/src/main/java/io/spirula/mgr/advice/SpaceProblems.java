@@ -120,10 +120,10 @@ record SpaceProblems(Evidence cluster) {
                 "The pool " + name.value() + (isFull ? " has reached its quota" : " is near its quota"),
                 null,
                 List.of(name),
-                List.of("It has " + amount(used, ofObjects) + ", and may have " + amount(quota, ofObjects) + "."
+                List.of("It has " + amount(used, ofObjects) + ", and its quota is " + amount(quota, ofObjects) + "."
                         + (isFull ? " Writes to it wait." : "")),
                 List.of(cluster.ceph(
-                                "Delete data, or raise the quota to " + amount(raised, ofObjects) + ".",
+                                "Raise the quota to " + amount(raised, ofObjects) + ", unless you can delete data.",
                                 "osd",
                                 "pool",
                                 "set-quota",
