@@ -123,7 +123,8 @@ record OsdProblems(Evidence cluster) {
                         .sorted()
                         .toList();
                 return "It was reported failed by " + (reporters.isEmpty() ? "its peers" : String.join(", ", reporters))
-                        + ", whose heartbeats it did not answer. It hangs, or its host or network is down." + " If a firewall blocks it, this page says so within a minute.";
+                        + ", whose heartbeats it did not answer. It hangs, or its host or network is down."
+                        + " If a firewall blocks it, this page says so within a minute.";
             }
         }
         return "The recent cluster log does not say why.";
