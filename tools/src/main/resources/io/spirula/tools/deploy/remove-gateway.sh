@@ -3,4 +3,4 @@
 set -e
 systemctl disable --now "ceph-radosgw@$1"
 systemctl reset-failed "ceph-radosgw@$1" 2> /dev/null || true
-rm -f "/etc/ceph/ceph.client.$1.keyring" "/var/lib/ceph-rgw/$1.started"
+rm -f "/etc/ceph/ceph.client.$1.keyring" "/var/lib/spirula/$1.started"

@@ -4,7 +4,7 @@
 set -e
 . ./functions.sh
 name=$1 keyring=/etc/ceph/ceph.client.$1.keyring
-started=/var/lib/ceph-rgw/$name.started # A digest of the arguments at the last start.
+started=/var/lib/spirula/$name.started # A digest of the arguments at the last start.
 digest=$(printf '%s\n' "$@" | sha256sum)
 printf '%s\n' "$2" | install -o "$(gateway_user "$name")" -m 600 /dev/stdin "$keyring"
 systemctl enable "ceph-radosgw@$name"
@@ -12,5 +12,5 @@ if [ "$(cat "$started" 2> /dev/null)" = "$digest" ]; then
   systemctl start "ceph-radosgw@$name"
 else
   systemctl restart "ceph-radosgw@$name"
-  [ ! -d "${started%/*}" ] || echo "$digest" > "$started"
+  echo "$digest" | install -D -m 600 /dev/stdin "$started"
 fi
