@@ -21,9 +21,11 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -32,15 +34,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * Posts the changes of the health to a webhook, and serves {@code ceph health webhook}. A message is committed together
  * with the state that it announces, and removed when the receiver has accepted it. So messages arrive in order and at
- * least once, whichever manager is active.
+ * least once, whichever manager is active. Only a message that the receiver keeps rejecting gives way to a later one.
  */
 public final class WebhookModule implements ManagerModule {
     private static final String SETTINGS = "mgr/webhook/settings";
     private static final String ANNOUNCED = "mgr/webhook/announced";
     private static final String CHECK = "WEBHOOK_FAILING";
     private static final String UNSET = "no webhook is set; see 'ceph health webhook set'";
+    private static final String INVALID = "the stored settings are invalid; run 'ceph health webhook set'";
     private static final RetryBackoff RETRY = RetryBackoff.doubling(Duration.ofSeconds(5), Duration.ofMinutes(5));
     private static final int FAILURES_TO_WARN = 3;
+    private static final int REJECTIONS_TO_DROP = 3;
+
+    /** The statuses 4xx that are about the credentials, the URL or the moment, and not about the message. */
+    private static final Set<Integer> NO_REJECTION = Set.of(401, 404, 408, 429);
 
     /** Chat services refuse long texts: the lowest common limit is 2,000 characters. */
     private static final int TEXT_MAX = 1900;
@@ -61,6 +68,7 @@ public final class WebhookModule implements ManagerModule {
 
     private boolean isSending;
     private int failures;
+    private int rejections;
     private long retryAtNanos;
     private String lastError = "";
 
@@ -85,10 +93,12 @@ public final class WebhookModule implements ManagerModule {
         try {
             return stored == null ? null : Webhook.parse(stored);
         } catch (CommandException e) { // An operator can set any value with `ceph config-key set`.
-            lastError = "the stored settings are invalid; run 'ceph health webhook set'";
-            failures = FAILURES_TO_WARN;
             return null;
         }
+    }
+
+    private boolean hasInvalidSettings() {
+        return store.latest(SETTINGS) != null && webhook() == null;
     }
 
     private CommandHandlerResult set(CommandInvocation call) {
@@ -112,7 +122,7 @@ public final class WebhookModule implements ManagerModule {
         Webhook webhook = webhook();
         int waiting = queue.keys().size();
         String text = webhook == null
-                ? UNSET + "\n"
+                ? (hasInvalidSettings() ? INVALID : UNSET) + "\n"
                 : "server: " + webhook + "\nwaiting messages: " + waiting + "\ndropped messages: " + queue.dropped()
                         + (failures == 0 ? "\n" : "\nlast error: " + lastError + "\n");
         return CommandOutputFormats.of(
@@ -123,18 +133,18 @@ public final class WebhookModule implements ManagerModule {
                         .put("waiting", waiting)
                         .put("dropped", queue.dropped())
                         .put("failures", failures)
-                        .put("last_error", lastError));
+                        .put("last_error", hasInvalidSettings() ? INVALID : lastError));
     }
 
     private void test(Consumer<CommandHandlerResult> reply) {
         Webhook webhook = webhook();
         if (webhook == null) {
-            reply.accept(CommandHandlerResult.refused(Errno.ENOENT, UNSET));
+            reply.accept(hasInvalidSettings() ? CommandHandlerResult.refused(Errno.EINVAL, INVALID) : CommandHandlerResult.refused(Errno.ENOENT, UNSET));
             return;
         }
         Json message =
                 message(0, store.cluster().state().health().status(), "This is a test of the webhook.", List.of());
-        post(webhook, Json.render(message, "json"), error -> {
+        post(webhook, Json.render(message, "json"), (_, error) -> {
             if (error.isEmpty()) {
                 retryAtNanos = reactor.clock().nanoTime();
                 reply.accept(CommandHandlerResult.text(webhook + " has accepted the test message"));
@@ -209,46 +219,58 @@ public final class WebhookModule implements ManagerModule {
         String key = waiting.getFirst();
         long sentIn = generation;
         isSending = true;
-        post(webhook, Objects.requireNonNull(store.value(key)), error -> {
+        post(webhook, Objects.requireNonNull(store.value(key)), (status, error) -> {
             if (sentIn == generation) {
-                sent(key, error.isEmpty() ? "" : "cannot post to " + webhook + ": " + error);
+                sent(key, status, error.isEmpty() ? "" : "cannot post to " + webhook + ": " + error);
             }
         });
     }
 
-    private void sent(String key, String error) {
+    private void sent(String key, int status, String error) {
         isSending = false;
         lastError = error;
+        rejections = status / 100 == 4 && !NO_REJECTION.contains(status) ? rejections + 1 : 0;
+        List<String> waiting = queue.keys();
         if (error.isEmpty()) {
             failures = 0;
             store.remove(key);
+        } else if (rejections >= REJECTIONS_TO_DROP && waiting.size() > 1 && waiting.contains(key)) {
+            // The newest message stays, so that a receiver which rejects all of them keeps the health check raised.
+            rejections = 0;
+            queue.drop(key);
+            store.monitor().log(LogEntry.Level.WARN, "The health webhook drops a rejected message: " + error);
         } else {
             retryAtNanos = reactor.clock().nanoTime()
                     + RETRY.jittered(failures++, random).toNanos();
         }
     }
 
-    /** Posts a message, and passes the reason of its failure, or an empty text, to {@code done} on the reactor. */
+    /**
+     * Posts a message. Calls {@code done} on the reactor with the response's status, or 0, and with the reason of the
+     * failure, or an empty text.
+     */
     @SuppressWarnings("FutureReturnValueIgnored") // The callback gets the errors.
-    private void post(Webhook webhook, Bytes message, Consumer<String> done) {
+    private void post(Webhook webhook, Bytes message, BiConsumer<Integer, String> done) {
         client.post(webhook, message)
                 .whenComplete((status, error) -> reactor.execute(() -> {
                     if (error == null) {
-                        done.accept(status / 100 == 2 ? "" : "it answers with status " + status);
+                        done.accept(status, status / 100 == 2 ? "" : "it answers with status " + status);
                     } else {
                         Throwable cause = error instanceof CompletionException && error.getCause() != null
                                 ? error.getCause()
                                 : error;
-                        done.accept(CommandInvocation.shown(Objects.toString(cause.getMessage(), cause.toString())));
+                        done.accept(0, CommandInvocation.shown(Objects.toString(cause.getMessage(), cause.toString())));
                     }
                 }));
     }
 
     @Override
     public void check(Consumer<HealthCheck> checks) {
-        if (failures >= FAILURES_TO_WARN) {
-            String summary = queue.keys().size() + " message(s) wait for the health webhook";
-            HealthWarningFactory.ifAny(checks, CHECK, summary, List.of(lastError));
+        int waiting = queue.keys().size();
+        boolean isInvalid = waiting > 0 && hasInvalidSettings();
+        if (isInvalid || failures >= FAILURES_TO_WARN) {
+            String summary = waiting + " message(s) wait for the health webhook";
+            HealthWarningFactory.ifAny(checks, CHECK, summary, List.of(isInvalid ? INVALID : lastError));
         }
     }
 
@@ -256,6 +278,7 @@ public final class WebhookModule implements ManagerModule {
         generation++;
         isSending = false;
         failures = 0;
+        rejections = 0;
         lastError = "";
     }
 

@@ -22,7 +22,7 @@ record WebhookQueue(ModuleConfigKeyStore store) {
         return keys;
     }
 
-    /** Returns the number of messages that have been dropped because the queue was full. */
+    /** Returns the number of messages that have been dropped because the queue was full, or by {@link #drop}. */
     long dropped() {
         return store.latestJson(COUNTERS).path("dropped").asLong();
     }
@@ -43,6 +43,13 @@ record WebhookQueue(ModuleConfigKeyStore store) {
         store.putJson(COUNTERS, Json.object().put("last_id", id).put("dropped", dropped() + (isFull ? 1 : 0)));
         store.putJson(MESSAGES + String.format(Locale.ROOT, "%019d", id), message.apply(id));
         return !isFull;
+    }
+
+    /** Removes a message that has not arrived, and counts it. */
+    void drop(String key) {
+        long lastId = store.latestJson(COUNTERS).path("last_id").asLong();
+        store.putJson(COUNTERS, Json.object().put("last_id", lastId).put("dropped", dropped() + 1));
+        store.remove(key);
     }
 
     void clear() {

@@ -46,6 +46,7 @@ class WebhookModuleTest {
     private HttpServer server = serve(HttpServer.create(LOOPBACK, 0));
     private volatile int status = 200;
     private boolean isRefusing;
+    private int statusOfFirst;
     private int attempts;
 
     WebhookModuleTest() throws IOException {
@@ -56,6 +57,9 @@ class WebhookModuleTest {
         attempts++;
         if (isRefusing) {
             return CompletableFuture.completedFuture(503);
+        }
+        if (statusOfFirst != 0 && document.utf8().contains("\"id\":1,")) {
+            return CompletableFuture.completedFuture(statusOfFirst);
         }
         CompletableFuture<Integer> answer = real.post(webhook, document);
         answer.exceptionally(error -> 0).join();
@@ -190,6 +194,45 @@ class WebhookModuleTest {
 
         run("{'prefix':'health webhook rm'}");
         assertThat(run("{'prefix':'config-key ls'}")).doesNotContain("webhook/queue", "webhook/settings");
+        assertThat(run("{'prefix':'health','detail':'detail'}")).doesNotContain("WEBHOOK_FAILING");
+    }
+
+    @Test
+    void aRejectedMessageGivesWayToALaterOne() {
+        set(url());
+        statusOfFirst = 400;
+        flag(true, 90);
+        assertThat(run("{'prefix':'health','detail':'detail'}")).contains("1 message(s) wait", "status 400");
+
+        flag(false, 180);
+        assertThat(events()).containsExactly("OSDMAP_FLAGS cleared");
+        assertThat(run("{'prefix':'health webhook status'}")).contains("waiting messages: 0", "dropped messages: 1");
+        assertThat(run("{'prefix':'health','detail':'detail'}")).doesNotContain("WEBHOOK_FAILING");
+    }
+
+    @Test
+    void messagesWaitForAReceiverThatLimitsItsRate() {
+        set(url());
+        statusOfFirst = 429;
+        flag(true, 90);
+        flag(false, 180);
+        assertThat(run("{'prefix':'health webhook status'}")).contains("waiting messages: 2", "dropped messages: 0");
+    }
+
+    @Test
+    void invalidStoredSettingsAreReportedForAsLongAsTheyExist() {
+        run("{'prefix':'config-key set','key':'mgr/webhook/settings','val':'hidden'}");
+        flag(true, 60);
+        assertThat(List.of(
+                        run("{'prefix':'health webhook status'}"),
+                        run("{'prefix':'health webhook status','format':'json'}"),
+                        run("{'prefix':'health','detail':'detail'}"),
+                        test().toString()))
+                .allSatisfy(text ->
+                        assertThat(text).contains("settings are invalid").doesNotContain("hidden"));
+
+        run("{'prefix':'config-key rm','key':'mgr/webhook/settings'}");
+        pass(10);
         assertThat(run("{'prefix':'health','detail':'detail'}")).doesNotContain("WEBHOOK_FAILING");
     }
 
