@@ -49,6 +49,16 @@ class OsdRemovalTest {
     }
 
     @Test
+    void theHostOfARunningServerIsRemovedDiskByDisk() {
+        ModelCluster servers = new ModelCluster(true);
+        String before = servers.state();
+
+        assertThatThrownBy(() -> new HostCommands(servers.deployment).remove("h2"))
+                .hasMessageContaining("'spirula remove-osd ID' for 2, 3");
+        assertThat(servers.state()).isEqualTo(before);
+    }
+
+    @Test
     void aWorkingDiskStaysUntilItsSuccessorHasTheData() {
         ModelCluster end = completedAfterAnyInterruption(() -> new ModelCluster(false), OsdRemovalTest::replace);
 
