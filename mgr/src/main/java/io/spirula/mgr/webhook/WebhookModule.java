@@ -139,7 +139,10 @@ public final class WebhookModule implements ManagerModule {
     private void test(Consumer<CommandHandlerResult> reply) {
         Webhook webhook = webhook();
         if (webhook == null) {
-            reply.accept(hasInvalidSettings() ? CommandHandlerResult.refused(Errno.EINVAL, INVALID) : CommandHandlerResult.refused(Errno.ENOENT, UNSET));
+            reply.accept(
+                    hasInvalidSettings()
+                            ? CommandHandlerResult.refused(Errno.EINVAL, INVALID)
+                            : CommandHandlerResult.refused(Errno.ENOENT, UNSET));
             return;
         }
         Json message =

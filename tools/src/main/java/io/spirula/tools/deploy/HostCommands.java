@@ -184,7 +184,10 @@ record HostCommands(Deployment deployment, String wrappingKey) {
         List<String> osds = deployment.osdsOf(name);
         // A server stops the monitor of a purged OSD at once, even if the quorum needs it.
         if (deployment.isServer(name)
-                && deployment.osdEntries().anyMatch(osd -> Deployment.isUp(osd) && osds.contains(osd.path("osd").asText()))) {
+                && deployment
+                        .osdEntries()
+                        .anyMatch(osd -> Deployment.isUp(osd)
+                                && osds.contains(osd.path("osd").asText()))) {
             throw new DeployException(name + " runs 'spirula server', which has to give up its disks one by one: run"
                     + " 'spirula remove-osd ID' for " + String.join(", ", osds));
         }
