@@ -133,8 +133,11 @@ record Deployment(
                     + " daemons: see docs/operate/server.md");
         }
         if (address == null) {
+            Set<String> known = new TreeSet<>(servers());
+            String advice = known.isEmpty() ? ". 'spirula add-host ADDRESS' adds one." : "";
+            known.addAll(inventory().keySet());
             throw new DeployException("the cluster has no host " + name + "; it has "
-                    + String.join(", ", inventory().keySet()) + ". 'spirula add-host ADDRESS' adds one.");
+                    + (known.isEmpty() ? "none" : String.join(", ", known)) + advice);
         }
         return hosts.apply(address);
     }

@@ -22,6 +22,13 @@ class HostCommandsTest {
     }
 
     @Test
+    void aMistypedNameIsAnsweredWithTheNamesOfTheServers() {
+        assertThatThrownBy(() -> new ModelCluster(true).deployment.host("h9"))
+                .hasMessageStartingWith("the cluster has no host h9; it has h1, h2, h3")
+                .hasMessageNotContaining("add-host");
+    }
+
+    @Test
     void theSuccessorOfALostHostGetsItsMonitor() {
         ScriptedHosts hosts = new ScriptedHosts();
         hosts.names.remove("10.0.0.3");
