@@ -218,24 +218,47 @@ public final class StoreBackups {
                 Runnable idle = () -> observer.progress(0, 0);
                 db.verify(checkpoint.sequence(), idle);
                 BlobReferences references = new BlobReferences(db, () -> {});
-                AtomicLong read = new AtomicLong(db.tableBytes());
-                AtomicLong total = new AtomicLong(read.get());
-                AtomicLong damaged = new AtomicLong();
-                BackupPiece.forEach(references, piece -> total.addAndGet(piece.fileBytes()));
-                BackupPiece.forEach(references, piece -> {
-                    Path file = piece.fileIn(path);
-                    if (!piece.isIntact(file)
-                            && (Files.exists(file) || !piece.reference().mayBeRemoved())) {
-                        damaged.incrementAndGet();
-                        boolean isDeleted = deletesDamaged && file.toFile().delete();
-                        observer.damaged(piece.damageIn(path) + (isDeleted ? " (deleted)" : ""));
-                    }
-                    observer.progress(read.addAndGet(piece.fileBytes()), total.get());
-                });
-                return new Result(checkpoint.time(), total.get(), 0, damaged.get());
+                Verification pieces = new Verification(path, deletesDamaged, observer, db.tableBytes());
+                BackupPiece.forEach(references, pieces::count);
+                BackupPiece.forEach(references, pieces::read);
+                return new Result(checkpoint.time(), pieces.totalBytes, 0, pieces.damaged);
             }
         } catch (IOException e) {
             throw backup.failure("verify", e);
+        }
+    }
+
+    /** The verification of a backup's pieces, which are first counted and then read. */
+    private static final class Verification {
+        private final Path backup;
+        private final boolean deletesDamaged;
+        private final Observer observer;
+        private long readBytes;
+        private long totalBytes;
+        private long damaged;
+
+        Verification(Path backup, boolean deletesDamaged, Observer observer, long databaseBytes) {
+            this.backup = backup;
+            this.deletesDamaged = deletesDamaged;
+            this.observer = observer;
+            readBytes = databaseBytes;
+            totalBytes = databaseBytes;
+        }
+
+        void count(BackupPiece piece) {
+            totalBytes += piece.fileBytes();
+        }
+
+        void read(BackupPiece piece) {
+            Path file = piece.fileIn(backup);
+            if (!piece.isIntact(file)
+                    && (Files.exists(file) || !piece.reference().mayBeRemoved())) {
+                damaged++;
+                boolean isDeleted = deletesDamaged && file.toFile().delete();
+                observer.damaged(piece.damageIn(backup) + (isDeleted ? " (deleted)" : ""));
+            }
+            readBytes += piece.fileBytes();
+            observer.progress(readBytes, totalBytes);
         }
     }
 
