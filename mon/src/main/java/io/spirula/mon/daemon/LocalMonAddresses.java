@@ -58,6 +58,15 @@ record LocalMonAddresses(EntityAddrs announced, EntityAddr listening) {
             }
             LOG.info("mon.{} has no address in the monitor map and will ask to be added with {}", name, announced);
         }
+        return at(name, announced, config);
+    }
+
+    /**
+     * Returns the addresses of a monitor that announces the given ones.
+     *
+     * @throws StoreFailure if none of them speaks msgr2
+     */
+    static LocalMonAddresses at(String name, EntityAddrs announced, Config config) {
         EntityAddr msgr2 = announced.msgr2();
         if (msgr2 == null) {
             throw new StoreFailure("monitor '" + name + "' has no address that speaks msgr2: " + announced);

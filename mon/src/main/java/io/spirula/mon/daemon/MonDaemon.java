@@ -120,6 +120,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A monitor with all of its components. It starts no threads: all code runs on its reactor, which is an event loop in
@@ -198,6 +199,16 @@ public final class MonDaemon {
      * @throws StoreFailure if the store is not a monitor's, or if this monitor's address is unknown
      */
     public MonDaemon(String name, Env env) {
+        this(name, env, null);
+    }
+
+    /**
+     * Creates a monitor from its store.
+     *
+     * @param followed the monitors' current addresses, or null if this monitor keeps its address of the monitor map
+     * @throws StoreFailure if the store is not a monitor's, or if this monitor's address is unknown
+     */
+    public MonDaemon(String name, Env env, @Nullable FollowedAddresses followed) {
         this.name = name;
         this.env = env;
         KeyValueStore store = env.store();
@@ -209,7 +220,9 @@ public final class MonDaemon {
         timer = new SingleTaskTimer(reactor);
         MonMap stored = MkfsStoreData.map(store);
         Keyring initialKeyring = MkfsStoreData.keyring(store);
-        addresses = LocalMonAddresses.of(name, stored, config);
+        addresses = followed == null
+                ? LocalMonAddresses.of(name, stored, config)
+                : LocalMonAddresses.at(name, followed.own(), config);
         EntityAddrs addrs = addresses.announced();
         MonMap initialMap =
                 stored.epoch() == 0 ? SeedMonMap.expecting(stored, firstMembers(config), name, addrs) : stored;

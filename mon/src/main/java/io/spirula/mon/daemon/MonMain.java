@@ -49,6 +49,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -151,6 +152,23 @@ public final class MonMain {
             ManagerProvider managers,
             Consumer<Supplier<MonState>> started)
             throws InterruptedException {
+        host(program, local, null, log, managers, started);
+    }
+
+    /**
+     * Runs a monitor and its manager until their owner stops them. Throws the reason if the monitor fails.
+     *
+     * @param followed the monitors' current addresses, or null if this monitor keeps its address of the monitor map
+     * @param started receives a source of the monitor's state for other threads, as soon as the monitor listens
+     */
+    public static void host(
+            DaemonOwner program,
+            Config local,
+            @Nullable FollowedAddresses followed,
+            DaemonLogControl log,
+            ManagerProvider managers,
+            Consumer<Supplier<MonState>> started)
+            throws InterruptedException {
         Config given = withInstalledRunbook(local);
         String name = given.name().id();
         Path directory = Path.of(given.get(MON_DATA));
@@ -166,7 +184,7 @@ public final class MonMain {
             new SealedText(wrapping, random).reseal(directory.resolve("keyring"));
             EncryptedStore store = found.rewrap(wrapping);
             Config config = MonDaemon.isPlaced(store, name) ? given : BindAddressPicker.withPublic(given);
-            serve(program, config, store, crashes, log, managers, started);
+            serve(program, config, followed, store, crashes, log, managers, started);
         } catch (IOException e) {
             throw new StoreFailure("cannot change the encryption of the keyring in '" + directory + "': " + e, e);
         }
@@ -182,13 +200,15 @@ public final class MonMain {
             ManagerProvider managers,
             Consumer<Supplier<MonState>> started)
             throws InterruptedException {
-        serve(program, config, store, program.recordCrashes(config, null), DaemonLogControl.NONE, managers, started);
+        CrashReporter crashes = program.recordCrashes(config, null);
+        serve(program, config, null, store, crashes, DaemonLogControl.NONE, managers, started);
         program.rethrow();
     }
 
     private static void serve(
             DaemonOwner program,
             Config config,
+            @Nullable FollowedAddresses followed,
             KeyValueStore store,
             CrashReporter crashes,
             DaemonLogControl log,
@@ -228,7 +248,7 @@ public final class MonMain {
                         return manager.join();
                     });
             MonDaemon daemon = DaemonOwner.on(reactor, () -> {
-                MonDaemon d = new MonDaemon(name, env);
+                MonDaemon d = new MonDaemon(name, env, followed);
                 d.whenOut(why -> program.failed(
                         d.monmap().map().rank(name) < 0 ? new StoreFailure.Removed(why) : new StoreFailure(why)));
                 d.start();
