@@ -20,8 +20,8 @@ class LintersTest {
     @Test
     void pythonScriptsPassPyflakes() {
         Prerequisites.installed("pyflakes3", "pyflakes3");
-        inCheckout(
-                "grep -rlIZE --exclude='*.md' '^(#!.*python|\"\"\")' it/{bench,harness,longrun} | xargs -0 pyflakes3");
+        inCheckout("grep -rlIZE --exclude='*.md' '^(#!.*python|\"\"\")' it/{bench,harness,longrun,system/kubernetes}"
+                + " | xargs -0 pyflakes3");
     }
 
     @Test

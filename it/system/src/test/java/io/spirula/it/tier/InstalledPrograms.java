@@ -21,6 +21,11 @@ public final class InstalledPrograms {
         return require(PATH.resolve("conda/bin", program), "conda-forge's " + program);
     }
 
+    /** Returns the directory with the programs of {@code it/system/kubernetes/lab}. */
+    public static Path kubernetes() {
+        return require(PATH.resolve("kubernetes"), "Kubernetes");
+    }
+
     private static Path require(Path path, String name) {
         Prerequisites.check(Files.exists(path), name + " is not in target/programs: run .ci/install");
         return path;
