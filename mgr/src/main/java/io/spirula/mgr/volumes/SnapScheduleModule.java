@@ -240,11 +240,7 @@ public final class SnapScheduleModule implements ManagerModule {
 
     @Override
     public void check(Consumer<HealthCheck> checks) {
-        List<String> lines = failures.lines();
-        if (!lines.isEmpty()) {
-            String summary = "scheduled snapshots are failing for " + lines.size() + " path(s)";
-            checks.accept(new HealthCheck("SNAP_SCHEDULE_FAILING", HealthCheck.WARN, summary, lines.size(), lines));
-        }
+        HealthCheck.warningFor(failures.lines(), "SNAP_SCHEDULE_FAILING", count -> "scheduled snapshots are failing for " + count + " path(s)").ifPresent(checks);
     }
 
     @Override

@@ -256,11 +256,7 @@ public final class VolumesModule implements ManagerModule {
 
     @Override
     public void check(Consumer<HealthCheck> checks) {
-        List<String> lines = failures.lines();
-        if (!lines.isEmpty()) {
-            String summary = "clones or removals of subvolumes are failing in " + lines.size() + " file system(s)";
-            checks.accept(new HealthCheck("SUBVOLUME_TASK_FAILING", HealthCheck.WARN, summary, lines.size(), lines));
-        }
+        HealthCheck.warningFor(failures.lines(), "SUBVOLUME_TASK_FAILING", count -> "clones or removals of subvolumes are failing in " + count + " file system(s)").ifPresent(checks);
     }
 
     /** Starts a background clone and purge job for each active file system that may have such work. */

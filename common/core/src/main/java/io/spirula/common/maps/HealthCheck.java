@@ -1,6 +1,8 @@
 package io.spirula.common.maps;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.function.IntFunction;
 
 /**
  * A failed health check of a map. Ceph: health_check_t.
@@ -16,5 +18,12 @@ public record HealthCheck(String code, String severity, String summary, long cou
 
     public HealthCheck {
         detail = List.copyOf(detail);
+    }
+
+    /** Returns a warning with one line of detail for each affected item, or nothing if there are no lines. */
+    public static Optional<HealthCheck> warningFor(List<String> lines, String code, IntFunction<String> summaryOfCount) {
+        return lines.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new HealthCheck(code, WARN, summaryOfCount.apply(lines.size()), lines.size(), lines));
     }
 }
