@@ -25,7 +25,6 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -240,7 +239,11 @@ public final class SnapScheduleModule implements ManagerModule {
 
     @Override
     public void check(Consumer<HealthCheck> checks) {
-        HealthCheck.warningFor(failures.lines(), "SNAP_SCHEDULE_FAILING", count -> "scheduled snapshots are failing for " + count + " path(s)").ifPresent(checks);
+        HealthCheck.warningFor(
+                        failures.lines(),
+                        "SNAP_SCHEDULE_FAILING",
+                        count -> "scheduled snapshots are failing for " + count + " path(s)")
+                .ifPresent(checks);
     }
 
     @Override

@@ -256,7 +256,11 @@ public final class VolumesModule implements ManagerModule {
 
     @Override
     public void check(Consumer<HealthCheck> checks) {
-        HealthCheck.warningFor(failures.lines(), "SUBVOLUME_TASK_FAILING", count -> "clones or removals of subvolumes are failing in " + count + " file system(s)").ifPresent(checks);
+        HealthCheck.warningFor(
+                        failures.lines(),
+                        "SUBVOLUME_TASK_FAILING",
+                        count -> "clones or removals of subvolumes are failing in " + count + " file system(s)")
+                .ifPresent(checks);
     }
 
     /** Starts a background clone and purge job for each active file system that may have such work. */

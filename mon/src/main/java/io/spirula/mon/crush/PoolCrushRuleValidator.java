@@ -4,6 +4,7 @@ import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.orInvalid;
 
 import io.spirula.common.command.CommandException;
+import io.spirula.common.maps.CephRelease;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushMap;
@@ -30,8 +31,28 @@ public final class PoolCrushRuleValidator {
         invalidIf(size > rule.maxSize(), "pool size is bigger than the crush rule max size");
     }
 
+    /**
+     * Checks that all clients find the same rule for a pool. From quincy on, a pool names a rule's number, but clients
+     * of pacific still search for the ruleset.
+     *
+     * @param release the {@code require_osd_release} of the OSD map
+     * @throws CommandException if they may not
+     */
+    public static void requireUnambiguous(CrushMap crush, CephRelease release) {
+        for (int number = 0; release.atLeast(CephRelease.QUINCY) && number < crush.maxRules(); number++) {
+            Rule rule = crush.rule(number);
+            if (rule != null) {
+                invalidIf(
+                        rule.ruleset() != number,
+                        "CRUSH rule " + number + " has the ruleset " + rule.ruleset() + ", which " + release
+                                + " does not permit: decompile the map with crushtool, and compile it again");
+            }
+        }
+    }
+
     /** Throws a CommandException if a CRUSH map has no suitable rule for one of the pools. */
     static void requireForAll(CrushMap crush, OsdMap map) {
+        requireUnambiguous(crush, map.requireOsdRelease());
         map.pools().forEach((id, pool) -> {
             int number = pool.crushRule();
             String it = "pool " + id;

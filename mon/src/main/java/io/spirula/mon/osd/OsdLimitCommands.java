@@ -13,6 +13,7 @@ import io.spirula.common.maps.OsdMapIncremental;
 import io.spirula.common.maps.ReleaseFeatures;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
+import io.spirula.mon.crush.PoolCrushRuleValidator;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.session.MonSessionMap;
 import io.spirula.mon.session.SessionFeatureCounts;
@@ -46,6 +47,11 @@ public record OsdLimitCommands(OsdmapService osdmap, MonSessionMap sessions) {
         return CommandHandlerResult.committed(call.prefix() + " " + Json.number(ratio, 6));
     }
 
+    /**
+     * Raises {@code require_osd_release}. Spirula's OSDs read the maps of every release that the command accepts. From
+     * quincy on, a map ignores the size limits of CRUSH rules. Older clients still place objects in the same way,
+     * because the monitors keep every pool within those limits.
+     */
     private CommandHandlerResult requireRelease(CommandInvocation call) {
         CephRelease release = CephRelease.of(call.string("release"));
         CephRelease now = osdmap.pendingMap().requireOsdRelease();
@@ -56,6 +62,7 @@ public record OsdLimitCommands(OsdmapService osdmap, MonSessionMap sessions) {
             return OsdFlagCommands.notAdvisable();
         }
         refuseIf(!release.atLeast(now), Errno.EPERM, "require_osd_release cannot be lowered once it has been set");
+        PoolCrushRuleValidator.requireUnambiguous(osdmap.pendingMap().crushMap(), release);
         osdmap.change(inc -> inc.newRequireOsdRelease(release));
         return CommandHandlerResult.committed("");
     }
@@ -68,7 +75,8 @@ public record OsdLimitCommands(OsdmapService osdmap, MonSessionMap sessions) {
     private CommandHandlerResult requireClient(CommandInvocation call) {
         String name = call.string("version");
         CephRelease release = Arrays.stream(CephRelease.values())
-                .filter(r -> r.toString().equals(name) && isKnownClient(r))
+                .filter(r -> r.atLeast(CephRelease.ARGONAUT) && CephRelease.TENTACLE.atLeast(r))
+                .filter(r -> r.toString().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new CommandException(Errno.EINVAL, "version " + name + " is not recognized"));
         OsdMap map = osdmap.pendingMap();
@@ -86,16 +94,6 @@ public record OsdLimitCommands(OsdmapService osdmap, MonSessionMap sessions) {
                         + "; add --yes-i-really-mean-it to do it anyway");
         osdmap.change(inc -> inc.newRequireMinCompatClient(release));
         return CommandHandlerResult.committed("set require_min_compat_client to " + release);
-    }
-
-    /**
-     * Returns whether the monitor knows the client features of a release, and can thus accept it as
-     * {@code require_min_compat_client}. These are the releases up to Pacific, and Squid, which a CRUSH map can
-     * require.
-     */
-    private static boolean isKnownClient(CephRelease release) {
-        return release == CephRelease.SQUID
-                || (release.atLeast(CephRelease.ARGONAUT) && CephRelease.PACIFIC.atLeast(release));
     }
 
     /**

@@ -21,7 +21,8 @@ public record HealthCheck(String code, String severity, String summary, long cou
     }
 
     /** Returns a warning with one line of detail for each affected item, or nothing if there are no lines. */
-    public static Optional<HealthCheck> warningFor(List<String> lines, String code, IntFunction<String> summaryOfCount) {
+    public static Optional<HealthCheck> warningFor(
+            List<String> lines, String code, IntFunction<String> summaryOfCount) {
         return lines.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new HealthCheck(code, WARN, summaryOfCount.apply(lines.size()), lines.size(), lines));

@@ -28,6 +28,7 @@ final class Ceph20Commands {
             "mon set",
             "nvme-gw",
             "nvmeof",
+            "osd require-osd-release",
             "smb");
 
     private Ceph20Commands() {}
