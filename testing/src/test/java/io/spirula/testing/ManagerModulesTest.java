@@ -96,6 +96,29 @@ class ManagerModulesTest {
         }
     }
 
+    @Test
+    void aConfigurationPutsEachSeriesOfAProcessOnOnePageOnce() {
+        int port = FreePorts.one();
+        try (InProcessCluster _ = InProcessCluster.builder()
+                .monitors(2)
+                .osds(2)
+                .option("mgr/prometheus/always_on", "true")
+                .option("mgr/prometheus/server_addr", "127.0.0.1")
+                .option("mgr/prometheus/server_port", Integer.toString(port))
+                .option("exporter_http_port", Integer.toString(port))
+                .start()) {
+            awaitMetrics(port, "ceph_health_status");
+
+            String page = scrape(port, "/metrics");
+            assertThat(page)
+                    .contains("ceph_osd_op_w{ceph_daemon=\"osd.0\"}", "ceph_osd_op_w{ceph_daemon=\"osd.1\"}")
+                    .containsOnlyOnce("# TYPE ceph_osd_op_w counter");
+            assertThat(page.lines().map(line -> line.substring(0, line.lastIndexOf(' '))))
+                    .doesNotHaveDuplicates();
+            assertThat(scrape(port, "/sd/prometheus/sd-config")).containsOnlyOnce(":" + port);
+        }
+    }
+
     private static void awaitMetrics(int port, String text) {
         RadosCluster.await(
                 "the metrics have " + text,

@@ -1,5 +1,6 @@
 package io.spirula.mgr.prometheus;
 
+import static io.spirula.common.config.MgrConf.MGR_PROMETHEUS_ALWAYS_ON;
 import static io.spirula.common.config.MgrConf.MGR_PROMETHEUS_SERVER_ADDR;
 import static io.spirula.common.config.MgrConf.MGR_PROMETHEUS_SERVER_PORT;
 
@@ -7,6 +8,7 @@ import io.spirula.common.admin.http.BlockingReactorCall;
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.admin.http.HttpServerResponse;
 import io.spirula.common.admin.http.PrometheusScrapeHandler;
+import io.spirula.common.admin.http.SharedMetricsPort;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigDerivedValue;
 import io.spirula.common.config.ConfigException;
@@ -31,11 +33,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -49,7 +49,7 @@ import org.slf4j.event.Level;
  * manager serves that monitor's metrics over HTTP, and the active manager also serves the cluster's metrics. Takes a
  * snapshot on the manager's reactor and formats it on the HTTP request's thread.
  */
-public final class PrometheusModule implements ManagerModule {
+public final class PrometheusModule implements ManagerModule, SharedMetricsPort.Member {
     private static final Logger LOG = LoggerFactory.getLogger(PrometheusModule.class);
     private static final Duration PERIOD = Duration.ofSeconds(1);
     private static final String INDEX = """
@@ -99,6 +99,7 @@ public final class PrometheusModule implements ManagerModule {
     private final LocalMonitorClient monitor;
     private final Supplier<List<ImageMetrics.ImageIoSample>> images;
     private final ConfigDerivedValue<ListenAddress> configured;
+    private final Config config;
     private final Reactor reactor;
     private final ClusterSnapshotReader reader;
     private final HealthHistory history = new HealthHistory();
@@ -129,6 +130,7 @@ public final class PrometheusModule implements ManagerModule {
         this.cluster = cluster;
         this.monitor = monitor;
         this.images = images;
+        this.config = config;
         configured = ConfigDerivedValue.of(config, ListenAddress::of);
         this.reactor = reactor;
         timer = new SingleTaskTimer(reactor);
@@ -169,10 +171,18 @@ public final class PrometheusModule implements ManagerModule {
         }
     }
 
+    /** Enables the module if the configuration asks for that, as an installation without commands does. */
+    @Override
+    public void tick() {
+        if (config.get(MGR_PROMETHEUS_ALWAYS_ON) && !isEnabled()) {
+            monitor.stageCommand("mgr module enable", Map.of("module", MgrModuleNames.PROMETHEUS));
+        }
+    }
+
     private void open(ListenAddress wanted, Level complaint) {
         try {
             SharedMetricsPort opened =
-                    SharedMetricsPort.join(this, cluster.monMap().fsid(), wanted.address());
+                    SharedMetricsPort.join(this, cluster.monMap().fsid().toString(), wanted.address());
             server = opened;
             port = opened.address().getPort();
             LOG.info("serving metrics on {}", opened.address());
@@ -197,17 +207,23 @@ public final class PrometheusModule implements ManagerModule {
         return "http://" + EntityAddr.msgr2(host, server.address().getPort(), 0).hostPort() + "/";
     }
 
+    @Override
+    public String name() {
+        return "mon." + monitorName;
+    }
+
     /** Returns a number that is highest for the active manager. One whose monitor hangs has an older map. */
-    long precedence() {
+    @Override
+    public long precedence() {
         return precedence;
     }
 
-    /** Answers a request, also for the other managers that share the port. */
-    HttpServerResponse answer(HttpServerRequest request, List<PrometheusModule> others) {
+    @Override
+    public HttpServerResponse answer(HttpServerRequest request, PrometheusScrapeHandler.MetricsCollector page) {
         return switch (request.path()) {
             case "/metrics" ->
                 request.method().matches("GET|HEAD")
-                        ? shared.get(() -> PrometheusScrapeHandler.answer(request, () -> page(others)))
+                        ? shared.get(() -> PrometheusScrapeHandler.answer(request, page))
                         : PrometheusScrapeHandler.answer(request, null);
             case "/sd/prometheus/sd-config" -> targets();
             case "/" -> HttpServerResponse.of(200, "text/html; charset=utf-8", INDEX);
@@ -215,21 +231,13 @@ public final class PrometheusModule implements ManagerModule {
         };
     }
 
-    private PrometheusTextWriter page(List<PrometheusModule> others) throws TimeoutException {
-        Map<Labels, List<PerfCounterSample>> counters = new LinkedHashMap<>();
-        for (PrometheusModule other : others) {
-            try {
-                counters.put(
-                        other.labels(), BlockingReactorCall.await(other.reactor, other.monitor::readCounters, PERIOD));
-            } catch (TimeoutException | RejectedExecutionException e) {
-                LOG.info("the metrics lack the counters of mon.{}, which does not answer", other.monitorName);
-            }
-        }
-        return write(BlockingReactorCall.await(reactor, this::read, PrometheusScrapeHandler.TIMEOUT), counters);
-    }
-
-    private Labels labels() {
-        return Labels.of("ceph_daemon", "mon." + monitorName);
+    @Override
+    public PrometheusTextWriter metrics(boolean isAnswering) throws TimeoutException {
+        return write(
+                isAnswering
+                        ? BlockingReactorCall.await(reactor, this::read, PrometheusScrapeHandler.TIMEOUT)
+                        : new ScrapeSnapshot(
+                                BlockingReactorCall.await(reactor, monitor::readCounters, PERIOD), null, List.of()));
     }
 
     /** Takes a snapshot of all data for one Prometheus scrape and passes it to {@code done}. Called on the reactor. */
@@ -241,13 +249,7 @@ public final class PrometheusModule implements ManagerModule {
 
     /** Formats a snapshot in the Prometheus text format. Any thread may call this method. */
     public PrometheusTextWriter write(ScrapeSnapshot now) {
-        return write(now, Map.of());
-    }
-
-    private PrometheusTextWriter write(ScrapeSnapshot now, Map<Labels, List<PerfCounterSample>> ofOthers) {
-        Map<Labels, List<PerfCounterSample>> counters = new LinkedHashMap<>(ofOthers);
-        counters.put(labels(), now.counters);
-        PrometheusTextWriter page = new PrometheusTextWriter().counters(counters);
+        PrometheusTextWriter page = new PrometheusTextWriter().counters(now.counters, Labels.of("ceph_daemon", name()));
         if (now.cluster != null) {
             new ClusterMetrics(now.cluster, page).write();
             ImageMetrics.write(now.images, page);

@@ -3,11 +3,9 @@ package io.spirula.mgr.prometheus;
 import io.spirula.common.command.Json;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.types.EntityAddr;
-import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Lists the metrics endpoints of all monitors, OSDs and metadata servers for Prometheus's service discovery. The label
@@ -23,36 +21,36 @@ public final class ScrapeTargets {
      * @param monitorPort the port of the monitors' metrics endpoints
      */
     public static String json(ClusterSnapshot state, int monitorPort) {
-        List<Object> targets = new ArrayList<>();
-        Set<String> hosts = new HashSet<>(); // The monitors of one address have one port.
+        Map<String, Json> targets = new LinkedHashMap<>(); // The daemons of one process may share an address.
         for (MonInfo mon : state.monmap().members()) {
-            if (mon.isPlaced() && hosts.add(mon.addrs().front().host())) {
+            if (mon.isPlaced()) {
                 Map<String, String> metadata = state.monitors().getOrDefault(mon.name(), Map.of());
                 String host = mon.addrs().front().host();
-                targets.add(target(
-                        address(host, monitorPort), metadata.getOrDefault("hostname", host), "mon." + mon.name()));
+                add(targets, address(host, monitorPort), metadata.getOrDefault("hostname", host), "mon." + mon.name());
             }
         }
         state.osds().forEach((id, metadata) -> {
             if (!metadata.metricsAddr().isEmpty() && state.osdmap().isUp(id)) {
-                targets.add(target(metadata.metricsAddr(), metadata.hostname(), "osd." + id));
+                add(targets, metadata.metricsAddr(), metadata.hostname(), "osd." + id);
             }
         });
         for (FsMetrics.MdsReport mds : state.fileSystems().daemons()) {
             if (!mds.metricsAddress().isEmpty()) {
-                targets.add(target(mds.metricsAddress(), mds.metadata().getOrDefault("hostname", ""), mds.name()));
+                add(targets, mds.metricsAddress(), mds.metadata().getOrDefault("hostname", ""), mds.name());
             }
         }
-        return Json.render(targets, "json").utf8();
+        return Json.render(List.copyOf(targets.values()), "json").utf8();
     }
 
     private static String address(String host, int port) {
         return EntityAddr.msgr2(host, port, 0).hostPort();
     }
 
-    private static Json target(String address, String host, String daemon) {
-        return Json.object()
-                .put("targets", List.of(address))
-                .put("labels", Json.object().put("instance", host + ":" + daemon));
+    private static void add(Map<String, Json> targets, String address, String host, String daemon) {
+        targets.putIfAbsent(
+                address,
+                Json.object()
+                        .put("targets", List.of(address))
+                        .put("labels", Json.object().put("instance", host + ":" + daemon)));
     }
 }

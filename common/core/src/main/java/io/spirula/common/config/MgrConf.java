@@ -86,6 +86,9 @@ public final class MgrConf {
             ALL.seconds("mgr/pg_autoscaler/sleep_interval", SECS, 60).about("seconds between runs of the autoscaler");
     public static final Setting<Boolean> MGR_PROGRESS_ENABLED =
             ALL.bool("mgr/progress/enabled", true).about("show the progress of recovery");
+    public static final Setting<Boolean> MGR_PROMETHEUS_ALWAYS_ON = ALL.bool("mgr/prometheus/always_on", false)
+            .flags("runtime")
+            .about("enable the module prometheus whenever it is disabled");
     public static final Setting<String> MGR_PROMETHEUS_RBD_STATS_POOLS = ALL.text("mgr/prometheus/rbd_stats_pools", "")
             .flags("runtime")
             .about("pools whose rbd images have metrics: pool or pool/namespace, separated by commas; * for all");

@@ -2,12 +2,13 @@ package io.spirula.common.daemon;
 
 import static io.spirula.common.config.GlobalConf.EXPORTER_ADDR;
 import static io.spirula.common.config.GlobalConf.EXPORTER_HTTP_PORT;
+import static io.spirula.common.config.GlobalConf.FSID;
 
-import io.spirula.common.admin.http.BlockingHttpPort;
 import io.spirula.common.admin.http.BlockingReactorCall;
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.admin.http.HttpServerResponse;
 import io.spirula.common.admin.http.PrometheusScrapeHandler;
+import io.spirula.common.admin.http.SharedMetricsPort;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.env.Reactor;
@@ -20,19 +21,21 @@ import io.spirula.common.types.EntityAddr;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * A daemon's Prometheus endpoint, {@code /metrics}. It listens before the daemon starts, so that the daemon can report
- * its address when it joins the cluster.
+ * its address when it joins the cluster. The daemons of one process and one {@code fsid} can share a configured port.
  */
-public final class MetricsEndpoint implements AutoCloseable {
+public final class MetricsEndpoint implements AutoCloseable, SharedMetricsPort.Member {
     private static final Logger LOG = LoggerFactory.getLogger(MetricsEndpoint.class);
 
     private final String host;
-    private final @Nullable BlockingHttpPort server;
+    private final String name;
+    private final @Nullable SharedMetricsPort server;
     private volatile PrometheusScrapeHandler.@Nullable MetricsCollector source;
 
     /**
@@ -43,10 +46,11 @@ public final class MetricsEndpoint implements AutoCloseable {
      */
     public MetricsEndpoint(Config config, String host) {
         this.host = host;
+        name = config.name().toString();
         server = open(config);
     }
 
-    private @Nullable BlockingHttpPort open(Config config) {
+    private @Nullable SharedMetricsPort open(Config config) {
         String address = config.ifSet(EXPORTER_ADDR).orElse(host);
         long port = config.get(EXPORTER_HTTP_PORT);
         if (port < 0) {
@@ -54,7 +58,10 @@ public final class MetricsEndpoint implements AutoCloseable {
         }
         if (port > 0) {
             try {
-                return listen(address, (int) port);
+                return listen(
+                        address,
+                        (int) port,
+                        config.ifSet(FSID).map(Object.class::cast).orElse(this));
             } catch (IOException | IllegalArgumentException e) {
                 throw new ConfigException(
                         "cannot serve metrics on " + address + " port " + port + ": " + e.getMessage()
@@ -67,7 +74,7 @@ public final class MetricsEndpoint implements AutoCloseable {
         String why = "";
         for (int free = ports.last(); free >= ports.first(); free--) {
             try {
-                return listen(address, free);
+                return listen(address, free, this);
             } catch (IOException e) {
                 why = String.valueOf(e.getMessage());
             }
@@ -76,9 +83,9 @@ public final class MetricsEndpoint implements AutoCloseable {
         return null;
     }
 
-    private BlockingHttpPort listen(String address, int port) throws IOException {
+    private SharedMetricsPort listen(String address, int port, Object group) throws IOException {
         InetAddress at = InetAddress.getByName(address.replaceAll("[\\[\\]]", ""));
-        return BlockingHttpPort.listen(new InetSocketAddress(at, port), null, this::answer);
+        return SharedMetricsPort.join(this, group, new InetSocketAddress(at, port));
     }
 
     /** Returns the metrics endpoint's host and port, or an empty string if it is not listening. */
@@ -107,16 +114,36 @@ public final class MetricsEndpoint implements AutoCloseable {
         source = metrics;
     }
 
-    private HttpServerResponse answer(HttpServerRequest request) {
+    @Override
+    public String name() {
+        return name;
+    }
+
+    /**
+     * Returns less than any manager does, because a manager has further pages. A daemon that is starting comes last.
+     */
+    @Override
+    public long precedence() {
+        return source == null ? -2 : -1;
+    }
+
+    @Override
+    public PrometheusTextWriter metrics(boolean isAnswering) throws TimeoutException {
+        PrometheusScrapeHandler.MetricsCollector own = source;
+        return own == null ? new PrometheusTextWriter() : own.read();
+    }
+
+    @Override
+    public HttpServerResponse answer(HttpServerRequest request, PrometheusScrapeHandler.MetricsCollector page) {
         return request.path().equals("/metrics")
-                ? PrometheusScrapeHandler.answer(request, source)
+                ? PrometheusScrapeHandler.answer(request, source == null ? null : page)
                 : HttpServerResponse.of(404, "text/plain", "there is only /metrics here\n");
     }
 
     @Override
     public void close() {
         if (server != null) {
-            server.close();
+            server.leave(this);
         }
     }
 }

@@ -3,13 +3,10 @@ package io.spirula.common.metrics.text;
 import io.spirula.common.metrics.LatencyCounter;
 import io.spirula.common.metrics.PerfCounterSample;
 import java.math.BigDecimal;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Writes metrics in Prometheus's text format. A {@linkplain #family family} of metrics begins with its description, and
@@ -28,9 +25,12 @@ public final class PrometheusTextWriter {
             .map(nanos -> BigDecimal.valueOf(nanos, 9).stripTrailingZeros().toPlainString())
             .toList();
 
-    private final StringBuilder out = new StringBuilder();
-    private final Set<String> families = new HashSet<>();
+    /** A family's lines with its help text and type, and those with its samples. */
+    private record Family(String description, StringBuilder samples) {}
+
+    private final Map<String, Family> families = new LinkedHashMap<>();
     private String family = "";
+    private StringBuilder out = new StringBuilder();
 
     /**
      * Begins a family of metrics.
@@ -38,14 +38,22 @@ public final class PrometheusTextWriter {
      * @throws IllegalStateException if it was written before
      */
     public PrometheusTextWriter family(String name, MetricType type, String help) {
-        if (!families.add(name)) {
+        String description = "# HELP " + name + ' ' + help.replace("\\", "\\\\").replace("\n", "\\n") + "\n# TYPE "
+                + name + ' ' + type.name().toLowerCase(Locale.ROOT) + '\n';
+        family = name;
+        out = new StringBuilder();
+        if (families.putIfAbsent(name, new Family(description, out)) != null) {
             throw new IllegalStateException("a second family " + name);
         }
-        family = name;
-        out.append("# HELP ").append(name).append(' ');
-        out.append(help.replace("\\", "\\\\").replace("\n", "\\n"));
-        out.append("\n# TYPE ").append(name).append(' ');
-        out.append(type.name().toLowerCase(Locale.ROOT)).append('\n');
+        return this;
+    }
+
+    /** Adds the samples of another daemon's page. The format permits only one description of a family. */
+    public PrometheusTextWriter add(PrometheusTextWriter other) {
+        other.families.forEach(
+                (name, added) -> families.computeIfAbsent(name, _ -> new Family(added.description, new StringBuilder()))
+                        .samples
+                        .append(added.samples));
         return this;
     }
 
@@ -80,20 +88,10 @@ public final class PrometheusTextWriter {
      * @param labels the labels that name the daemon
      */
     public PrometheusTextWriter counters(List<PerfCounterSample> readings, Labels labels) {
-        return counters(Map.of(labels, readings));
-    }
-
-    /** Writes the performance counters of several daemons, each with its labels. */
-    public PrometheusTextWriter counters(Map<Labels, List<PerfCounterSample>> daemons) {
-        Map<String, List<Map.Entry<Labels, PerfCounterSample>>> byName = new LinkedHashMap<>();
-        daemons.forEach((labels, readings) ->
-                readings.forEach(reading -> byName.computeIfAbsent(reading.name(), name -> new ArrayList<>())
-                        .add(Map.entry(labels, reading))));
-        byName.forEach((name, samples) -> {
-            PerfCounterSample first = samples.getFirst().getValue();
-            family("ceph_" + name.replaceAll("[^A-Za-z0-9]+", "_"), typeOf(first), first.text());
-            samples.forEach(one -> counter(one.getValue(), one.getKey()));
-        });
+        for (PerfCounterSample reading : readings) {
+            family("ceph_" + reading.name().replaceAll("[^A-Za-z0-9]+", "_"), typeOf(reading), reading.text());
+            counter(reading, labels);
+        }
         return this;
     }
 
@@ -129,6 +127,8 @@ public final class PrometheusTextWriter {
 
     @Override
     public String toString() {
-        return out.toString();
+        StringBuilder text = new StringBuilder();
+        families.values().forEach(each -> text.append(each.description).append(each.samples));
+        return text.toString();
     }
 }
