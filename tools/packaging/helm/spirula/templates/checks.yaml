@@ -1,0 +1,134 @@
+{{- /* Refuses what values.schema.json cannot express. A check with lookup passes if it sees no cluster. */ -}}
+{{- $name := include "spirula.fullname" . -}}
+{{- $namespace := .Release.Namespace -}}
+{{- $replicas := int .Values.replicas -}}
+{{- $disks := int .Values.disks.count -}}
+{{- $claims := include "spirula.claims" . | splitList " " | compact -}}
+{{- $servers := include "spirula.servers" . | fromJsonArray -}}
+
+{{- /* The layout. These are the rules of the class Layout. */ -}}
+{{- $layout := .Values.layout -}}
+{{- if not (regexMatch "^(copies=[123]|([2-9]|1[0-6])\\+2|([4-9]|1[0-6])\\+3)$" $layout) -}}
+  {{- fail (printf "%q is no layout: give copies=1 to copies=3, 2+2 to 16+2, or 4+3 to 16+3" $layout) -}}
+{{- end -}}
+{{- $m := regexFind "[0-9]$" $layout | atoi -}}
+{{- if hasPrefix "copies=" $layout -}}
+  {{- $m = sub $m 1 -}}
+{{- else -}}
+  {{- $shards := add (regexFind "^[0-9]+" $layout) $m -}}
+  {{- if and $replicas (lt $replicas $shards) (or (gt $replicas 1) (lt $disks $shards)) -}}
+    {{- fail (printf "layout %s needs at least %d replicas, or one pod with a disks.count of %[2]d" $layout $shards) -}}
+  {{- end -}}
+{{- end -}}
+{{- with (lookup "v1" "ConfigMap" $namespace $name).data -}}
+  {{- if and .layout $claims (ne .layout $layout) -}}
+    {{- fail (printf "the cluster's layout is %s, not %s: see 'Changing the layout' in the guide" .layout $layout) -}}
+  {{- end -}}
+{{- end -}}
+
+{{- /* The memory. This is the rule of the class HostMemory. */ -}}
+{{- $neededMiB := add 384 (mul 96 $disks) -}}
+{{- if lt (include "spirula.bytes" .Values.resources.limits.memory | int64) (mul $neededMiB 0x100000) -}}
+  {{- fail (printf "resources.limits.memory must be at least %dMi for a disks.count of %d" $neededMiB $disks) -}}
+{{- end -}}
+
+{{- /* Values that would have no effect. */ -}}
+{{- with .Values.ingress -}}
+  {{- range $port, $ingress := pick . "s3" "console" -}}
+    {{- if and (not .host) (or .tlsSecret .annotations .virtualHostedBuckets) -}}
+      {{- fail (printf "the values under ingress.%s need ingress.%[1]s.host" $port) -}}
+    {{- end -}}
+  {{- end -}}
+  {{- if and .className (not .s3.host) (not .console.host) -}}
+    {{- fail "ingress.className needs ingress.s3.host or ingress.console.host" -}}
+  {{- end -}}
+  {{- if and .s3.host (eq .s3.host .console.host) -}}
+    {{- fail "ingress.s3.host and ingress.console.host must differ" -}}
+  {{- end -}}
+{{- end -}}
+{{- with .Values.networkPolicy -}}
+  {{- if and (not .enabled) (or .consoleFrom .radosFrom .metricsFrom (ne (toJson .s3From) `[{"podSelector":{}}]`)) -}}
+    {{- fail "the lists under networkPolicy need networkPolicy.enabled" -}}
+  {{- end -}}
+{{- end -}}
+{{- if and .Values.metrics.serviceMonitor.labels (not .Values.metrics.serviceMonitor.enabled) -}}
+  {{- fail "metrics.serviceMonitor.labels needs metrics.serviceMonitor.enabled" -}}
+{{- end -}}
+{{- if and (not .Values.wrappingKey.existingSecret) (ne (join "," .Values.wrappingKey.keys) "wrapping-key") -}}
+  {{- fail "wrappingKey.keys needs wrappingKey.existingSecret" -}}
+{{- end -}}
+{{- if eq (int .Values.service.port) (int .Values.service.consolePort) -}}
+  {{- fail "service.port and service.consolePort must differ" -}}
+{{- end -}}
+{{- range $label, $_ := include "spirula.selectorLabels" . | fromYaml -}}
+  {{- if hasKey $.Values.podLabels $label -}}
+    {{- fail (printf "podLabels cannot set %s, which selects the pods" $label) -}}
+  {{- end -}}
+{{- end -}}
+
+{{- /* The keys. A parent chart may create the Secret in the same release. */ -}}
+{{- $secretName := include "spirula.secretName" . -}}
+{{- with lookup "v1" "Secret" $namespace $secretName -}}
+  {{- $data := .data | default dict -}}
+  {{- range list "cluster-secret" "access-key" "secret-key" -}}
+    {{- if not (get $data .) }}{{ fail (printf "the Secret %s lacks the key %s" $secretName .) }}{{ end -}}
+  {{- end -}}
+  {{- if lt (get $data "cluster-secret" | b64dec | trim | len) 32 -}}
+    {{- fail (printf "cluster-secret in the Secret %s needs at least 32 characters" $secretName) -}}
+  {{- end -}}
+{{- else -}}
+  {{- if and .Values.existingSecret .Chart.IsRoot (include "spirula.seesCluster" .) -}}
+    {{- fail (printf "existingSecret: the namespace %s has no Secret %s" $namespace $secretName) -}}
+  {{- else if and $claims (not .Values.existingSecret) -}}
+    {{- fail (printf "the cluster's claims exist, but not its Secret %s: restore that, or set existingSecret" $name) -}}
+  {{- end -}}
+{{- end -}}
+
+{{- /* The disks. */ -}}
+{{- range $claims -}}
+  {{- if ge (regexFind "[0-9]+" . | atoi) $disks -}}
+    {{- fail (printf "disks.count=%d leaves out the claim %s: see 'Changing the disks' in the guide" $disks .) -}}
+  {{- end -}}
+{{- end -}}
+{{- $set := lookup "apps/v1" "StatefulSet" $namespace $name -}}
+{{- with $set -}}
+  {{- $claim := (first .spec.volumeClaimTemplates).spec -}}
+  {{- $class := hasKey $claim "storageClassName" | ternary ($claim.storageClassName | default "-") "" -}}
+  {{- $size := $claim.resources.requests.storage -}}
+  {{- $isSameSize := eq (include "spirula.bytes" $size) (include "spirula.bytes" $.Values.disks.size) -}}
+  {{- if not (and $isSameSize (eq (len .spec.volumeClaimTemplates) $disks) (eq $class $.Values.disks.storageClass)) -}}
+    {{- $has := printf "count=%d, size=%s, storageClass=%q" (len .spec.volumeClaimTemplates) $size $class -}}
+    {{- fail (printf "an upgrade cannot change disks from %s: see 'Changing the disks' in the guide" $has) -}}
+  {{- end -}}
+{{- end -}}
+
+{{- /*
+A rolling update starts with the highest pod, even if a lower one is down. That is refused if it pauses a cluster that
+serves, and that otherwise would not pause. A pod that an unfinished update has broken does not count, because only
+another update can repair it.
+*/ -}}
+{{- $restarts := ne (dig "metadata" "annotations" "checksum/pod-template" "" $set) (include "spirula.podChecksum" .) -}}
+{{- $isRedundant := and (ge $m 2) (ge (len $servers) 3) -}}
+{{- if and $restarts $isRedundant $replicas (dig "status" "readyReplicas" 0 $set) (not .Values.allowPause) -}}
+  {{- $first := sub (min $replicas $set.spec.replicas) 1 -}}
+  {{- $isUpdating := ne $set.status.currentRevision $set.status.updateRevision -}}
+  {{- $down := list -}}
+  {{- range $server := $servers -}}
+    {{- $ordinal := regexFind "[0-9]+$" $server | atoi -}}
+    {{- $isDown := or (lt $ordinal $first) (ge $ordinal $replicas) -}}
+    {{- with and (lt $ordinal $first) (lookup "v1" "Pod" $namespace $server) -}}
+      {{- $isDeleted := .metadata.deletionTimestamp -}}
+      {{- range .status.conditions -}}
+        {{- if and (eq .type "Ready") (eq .status "True") (not $isDeleted) }}{{ $isDown = false }}{{ end -}}
+      {{- end -}}
+      {{- if and $isUpdating (eq (get .metadata.labels "controller-revision-hash") $set.status.updateRevision) -}}
+        {{- $isDown = false -}}
+      {{- end -}}
+    {{- end -}}
+    {{- if $isDown }}{{ $down = append $down $server }}{{ end -}}
+  {{- end -}}
+  {{- if ge (len $down) (sub $m 1) -}}
+    {{- $reason := printf "restarting %s-%d without %s would pause the cluster" $name $first (join ", " $down) -}}
+    {{- fail (print $reason ": upgrade when all pods are ready, or set allowPause=true") -}}
+  {{- end -}}
+{{- end -}}
