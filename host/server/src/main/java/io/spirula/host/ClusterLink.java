@@ -41,7 +41,7 @@ final class ClusterLink {
 
     void publish(@Nullable Snapshot snapshot) {
         if (snapshot != null) {
-            membership = membership.withMonHost(snapshot.state.monHost());
+            membership = membership.withMonitors(snapshot.state.monHost(), snapshot.state.monitorHosts());
         }
         latest = snapshot;
         wake();

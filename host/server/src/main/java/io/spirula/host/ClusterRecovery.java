@@ -70,7 +70,7 @@ public final class ClusterRecovery {
         ServerOptions options = ServerOptions.storageOnly(
                 directories, HostNetwork.isOwn(last.address()) ? last.address() : null, secrets);
         RunningHost host = new RunningHost(
-                process, options, disks, new ServerStartup(options, disks, out).prepare(false), false, log);
+                process, options, disks, new ServerStartup(options, disks, out).prepare(false), false, null, log);
         try {
             recovery.activatePgs(host);
         } finally {

@@ -26,7 +26,6 @@ import io.spirula.host.setup.NewCluster;
 import io.spirula.host.setup.NewOsd;
 import io.spirula.librados.RadosException;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -64,9 +63,10 @@ final class DiskAgent {
     /** The uuid of the disk whose daemons run, or null if the directory has none. */
     private @Nullable Uuid attached;
 
-    private String monHostOfClients = "";
+    private @Nullable Membership membershipOnDisk;
     private volatile @Nullable Supervisor osd;
     private volatile @Nullable Supervisor monitor;
+    private volatile EntityAddr monitorAddress = EntityAddr.NONE;
     private volatile String problem = "";
 
     /** The reason why the directory is left alone although nothing is wrong, or an empty string. */
@@ -133,7 +133,7 @@ final class DiskAgent {
         }
         attached = null;
         id = -1;
-        monHostOfClients = "";
+        membershipOnDisk = null;
         link.release(disk);
         disk.unlock();
         return true;
@@ -158,7 +158,7 @@ final class DiskAgent {
             return mayAdd ? "" : "it is empty";
         }
         List<KnownDisk> missing = link.missing(cluster.state());
-        mayAdd &= missing.isEmpty();
+        mayAdd &= missing.isEmpty() || daemons.peers() != null; // Among peers, the old disk becomes a SupersededDisk.
         OptionalInt number = mayAdd ? OptionalInt.of(-1) : ReplacementRequest.accept(disk, link, cluster.admin());
         unused = number.isEmpty() && missing.isEmpty()
                 ? "is empty: a disk that is mounted there is added at the next start"
@@ -227,7 +227,7 @@ final class DiskAgent {
             unused = "is osd." + label.osd() + ", which 'spirula remove-osd' is removing";
         } else if (osd == null) {
             register(label, cluster);
-            startOsd(label);
+            startOsd(label, cluster.state());
         } else {
             ReplacementRequest.followSize(label.osd(), cluster);
         }
@@ -300,7 +300,7 @@ final class DiskAgent {
     }
 
     private void updateClientFiles(DiskLabel label, ClusterLink.Snapshot cluster) throws IOException {
-        if (!monHostOfClients.equals(label.membership().monHost()) || disk.hasLostKeyring()) {
+        if (!label.membership().equals(membershipOnDisk) || disk.hasLostKeyring()) {
             disk.write(label);
             WrappingKey wrapping = daemons.secrets().wrapping();
             if (!wrapping.isNone()) {
@@ -311,7 +311,7 @@ final class DiskAgent {
                     Keyring.of(NewCluster.ADMIN, CryptoKey.parse(cluster.admin().key(NewCluster.ADMIN))),
                     wrapping,
                     daemons.optionsOfTools());
-            monHostOfClients = label.membership().monHost();
+            membershipOnDisk = label.membership();
             id = label.osd();
         }
     }
@@ -322,7 +322,7 @@ final class DiskAgent {
                 .mapToObj(label::withMonitorSlot)
                 .filter(one -> !others.containsValue(one.monitorAddress()))
                 .filter(one -> HostNetwork.whyTaken(
-                                InetAddress.ofLiteral(one.membership().address()),
+                                HostNetwork.ofListeningMonitors(one.membership()),
                                 one.monitorAddress().port())
                         .isEmpty())
                 .filter(one -> link.claimMonitorSlot(one.monitorSlot(), disk))
@@ -342,11 +342,12 @@ final class DiskAgent {
     }
 
     private synchronized void startMonitor(DiskLabel label) {
+        monitorAddress = label.monitorAddress();
         monitor = isStopped ? null : daemons.startMonitor(disk, label);
     }
 
-    private synchronized void startOsd(DiskLabel label) {
-        osd = isStopped ? null : daemons.startOsd(disk, label);
+    private synchronized void startOsd(DiskLabel label, ClusterState state) {
+        osd = isStopped ? null : daemons.startOsd(disk, label, state);
     }
 
     /** Starts no further daemon. The caller stops those that run. */
@@ -369,6 +370,11 @@ final class DiskAgent {
 
     Stream<Supervisor> monitor() {
         return Stream.ofNullable(monitor);
+    }
+
+    /** Returns the address of the disk's monitor, if it has one. */
+    Stream<EntityAddr> monitorAddress() {
+        return monitor().map(_ -> monitorAddress);
     }
 
     /** Returns whether the disk may have a monitor that does not listen yet. */

@@ -6,9 +6,12 @@ import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
+import io.spirula.common.config.MonHostParser;
 import io.spirula.common.control.DeploymentMetadata;
 import io.spirula.common.kms.SealedText;
 import io.spirula.common.store.DirectoryTreeDeleter;
+import io.spirula.common.types.EntityAddr;
+import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.host.daemon.DaemonHost;
@@ -18,31 +21,47 @@ import io.spirula.host.disk.DiskDirectory;
 import io.spirula.host.disk.DiskLabel;
 import io.spirula.host.disk.DiskSet;
 import io.spirula.host.disk.Membership;
+import io.spirula.host.peer.PeerWatcher;
+import io.spirula.host.plan.ClusterState;
 import io.spirula.host.plan.KnownDisk;
 import io.spirula.host.setup.NewOsd;
 import io.spirula.mds.daemon.MdsMain;
 import io.spirula.mgr.daemon.MgrDaemon;
+import io.spirula.mon.daemon.FollowedAddresses;
 import io.spirula.mon.daemon.MonMain;
 import io.spirula.osd.daemon.OsdMain;
 import io.spirula.rgw.daemon.FrontendEndpoint;
 import io.spirula.rgw.daemon.RgwMain;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Configures and starts the ordinary daemons within this process.
  *
  * @param membership asked at each start of a daemon, because the monitors change
+ * @param peers null without {@code --peers}
+ * @param presentMonitors the monitors that run here and on the peers, as entries of {@code mon_host}
  */
-record HostDaemons(ServerOptions options, HostMemory memory, Supplier<Membership> membership, DaemonLogControl log) {
+record HostDaemons(
+        ServerOptions options,
+        HostMemory memory,
+        Supplier<Membership> membership,
+        @Nullable PeerWatcher peers,
+        Supplier<List<String>> presentMonitors,
+        DaemonLogControl log) {
     /** The crash reports of the daemons without a disk. Nobody can create the directory in advance. */
     private static final Path CRASHES =
             Path.of(System.getProperty("java.io.tmpdir"), "spirula-crash-" + UUID.randomUUID());
@@ -51,10 +70,17 @@ record HostDaemons(ServerOptions options, HostMemory memory, Supplier<Membership
         String disks = options.directories().stream()
                 .map(directory -> directory.toAbsolutePath().normalize().toString())
                 .collect(Collectors.joining(","));
-        return new DaemonHost(
-                membership.get().host(),
-                memory::bytesOf,
+        Map<String, String> deployment = new TreeMap<>(
                 Map.of(DeploymentMetadata.KIND, DeploymentMetadata.SERVER, DeploymentMetadata.DISKS, disks));
+        if (peers != null) {
+            deployment.put(DeploymentMetadata.HAS_PEERS, "true");
+        }
+        node().ifPresent(node -> deployment.put(DeploymentMetadata.NODE, node));
+        return new DaemonHost(membership.get().host(), memory::bytesOf, deployment);
+    }
+
+    Optional<String> node() {
+        return Optional.ofNullable(peers).map(watcher -> watcher.options().node());
     }
 
     private Config config(EntityName name, Map<String, String> own) {
@@ -94,7 +120,25 @@ record HostDaemons(ServerOptions options, HostMemory memory, Supplier<Membership
                 Integer.toString(options.portOfConsole()),
                 "mgr/dashboard/ssl",
                 Boolean.toString(endpoint.certificates() != null));
-        return host().start(name, owner -> MonMain.host(owner, config(name, own), log, MgrDaemon::factory, _ -> {}));
+        if (peers == null) {
+            return host().start(
+                            name, owner -> MonMain.host(owner, config(name, own), log, MgrDaemon::factory, _ -> {}));
+        }
+        Membership machine = label.membership();
+        var listening = new InetSocketAddress(
+                HostNetwork.ofListeningMonitors(machine), label.monitorAddress().port());
+        Map<String, String> bind = Map.of(
+                "public_bind_addr", "v2:" + EntityAddr.msgr2(listening, 0).hostPort());
+        var addresses = new FollowedAddresses(
+                EntityAddrs.of(label.monitorAddress()),
+                () -> presentMonitors.get().stream()
+                        .flatMap(entry -> MonHostParser.parse(entry).stream())
+                        .filter(other -> !other.front().equals(label.monitorAddress()))
+                        .toList());
+        return host().start(
+                        name,
+                        owner -> MonMain.host(
+                                owner, config(name, own).with(bind), addresses, log, MgrDaemon::factory, _ -> {}));
     }
 
     private Config osdConfig(DiskDirectory disk, DiskLabel label) {
@@ -132,8 +176,15 @@ record HostDaemons(ServerOptions options, HostMemory memory, Supplier<Membership
         host().createOsd(osdConfig(disk, label));
     }
 
-    Supervisor startOsd(DiskDirectory disk, DiskLabel label) {
-        return host().start(NewOsd.name(label.osd()), owner -> OsdMain.host(owner, osdConfig(disk, label), log));
+    Supervisor startOsd(DiskDirectory disk, DiskLabel label, ClusterState state) {
+        // The NodePlan may have given the OSD the host of another server.
+        Map<String, String> place =
+                node().isPresent() && !state.hostOf(label.osd()).isEmpty()
+                        ? Map.of("osd_crush_update_on_start", "false")
+                        : Map.of();
+        return host().start(
+                        NewOsd.name(label.osd()),
+                        owner -> OsdMain.host(owner, osdConfig(disk, label).withDefaults(place), log));
     }
 
     /** Starts the gateway. If all endpoints have TLS, the console gets one on loopback, which needs no host name. */
@@ -144,7 +195,9 @@ record HostDaemons(ServerOptions options, HostMemory memory, Supplier<Membership
         return host().startClient(name, RgwMain.USER_ERRORS, owner -> {
             Config config =
                     withoutDisk(name, admin.key(name, EntityAuth.RGW_CAPS)).with(Map.of("rgw_frontends", frontends));
-            RgwMain.host(owner, config, membership.get().isFounder(), options.rootKey(), log, started);
+            // Any of the peers may be the first to start its gateway, and all have the same keys.
+            boolean hasRoot = membership.get().isFounder() || peers != null && options.rootKey() != null;
+            RgwMain.host(owner, config, hasRoot, options.rootKey(), log, started);
         });
     }
 

@@ -14,6 +14,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -32,6 +33,44 @@ final class HostNetwork {
             Pattern.compile("(docker|podman|virbr|lx[cd]br|cni)\\d+|br-\\p{XDigit}{12}");
 
     private HostNetwork() {}
+
+    /**
+     * The IP addresses of a machine.
+     *
+     * @param own the one at which its daemons listen
+     * @param ofMonitors the one under which others reach its monitors, such as that of a Service in Kubernetes
+     */
+    record Addresses(String own, String ofMonitors) {
+        static Addresses of(String only) {
+            return new Addresses(only, only);
+        }
+    }
+
+    /**
+     * Returns the addresses of a machine whose monitors follow its DNS name.
+     *
+     * @param given the value of {@code --public-addr}, or null
+     * @param resolved the addresses of its name
+     */
+    static Addresses named(@Nullable String given, List<InetAddress> resolved) throws IOException {
+        InetAddress named = resolved.stream()
+                .min(Comparator.<InetAddress, Boolean>comparing(
+                                one -> !canonical(one).equals(given))
+                        .thenComparing(one -> !LocalAddresses.contains(one))
+                        .thenComparing(one -> !(one instanceof Inet4Address)))
+                .orElseThrow();
+        String ofMonitors = canonical(named);
+        return new Addresses(
+                given == null && isOwn(ofMonitors)
+                        ? ofMonitors
+                        : choose(given, null, EntityAddr.msgr2(ofMonitors, 0, 0)),
+                ofMonitors);
+    }
+
+    /** Returns the address at which a machine's monitors listen. */
+    static InetAddress ofListeningMonitors(Membership machine) {
+        return InetAddress.ofLiteral(isOwn(machine.monitorAddress()) ? machine.monitorAddress() : machine.address());
+    }
 
     /**
      * Returns the address for RADOS: the given one, or the last one if the machine still has it, or a new one.
@@ -70,6 +109,15 @@ final class HostNetwork {
             EntityAddr peer =
                     peer(machine, MonHostParser.parse(machine.monHost())).orElse(null);
             return !choose(null, machine.address(), peer).equals(machine.address());
+        } catch (IOException | UncheckedIOException e) {
+            return false; // The network may be down for a moment. The next round asks again.
+        }
+    }
+
+    /** Returns whether a machine whose monitors follow its DNS name has other addresses now. */
+    static boolean hasMoved(Membership machine, @Nullable String given, List<InetAddress> resolved) {
+        try {
+            return !named(given, resolved).equals(new Addresses(machine.address(), machine.monitorAddress()));
         } catch (IOException | UncheckedIOException e) {
             return false; // The network may be down for a moment. The next round asks again.
         }

@@ -41,15 +41,23 @@ public record JoinToken(Uuid fsid, Instant expiry, CryptoKey key, String monHost
         }
         try (var admin = new ClusterAdmin(
                 ClusterAdmin.secure(Rados.builder().isolated().conf(conf)).connect())) {
-            ClusterState state = admin.state();
-            admin.key(Membership.CLIENT, EntityAuth.ADMIN_CAPS); // A cluster of separate daemons has none yet.
-            Instant expiry = Instant.now().plus(validity).plusMillis(999).truncatedTo(ChronoUnit.SECONDS);
-            // A client reads the maps when it connects.
-            String caps = "allow service mon r, allow service osd r, allow command \"auth get-key\" with entity=\""
-                    + Membership.CLIENT + "\"";
-            String key = admin.key(JoinKeyNames.until(expiry), Map.of("mon", caps));
-            return new JoinToken(state.map().fsid(), expiry, CryptoKey.parse(key), state.monHost());
+            return issue(admin, validity);
         }
+    }
+
+    static JoinToken issue(ClusterAdmin admin, Duration validity) {
+        ClusterState state = admin.state();
+        admin.key(Membership.CLIENT, EntityAuth.ADMIN_CAPS); // A cluster of separate daemons has none yet.
+        Instant expiry = Instant.now().plus(validity).plusMillis(999).truncatedTo(ChronoUnit.SECONDS);
+        // A client reads the maps when it connects.
+        String caps = "allow service mon r, allow service osd r, allow command \"auth get-key\" with entity=\""
+                + Membership.CLIENT + "\"";
+        String key = admin.key(JoinKeyNames.until(expiry), Map.of("mon", caps));
+        return new JoinToken(state.map().fsid(), expiry, CryptoKey.parse(key), state.monHost());
+    }
+
+    JoinToken withMonHost(String addresses) {
+        return new JoinToken(fsid, expiry, key, addresses);
     }
 
     public String encode() {
@@ -80,19 +88,15 @@ public record JoinToken(Uuid fsid, Instant expiry, CryptoKey key, String monHost
         }
     }
 
-    /** Returns the servers' key. */
+    /**
+     * Returns the servers' key.
+     *
+     * @throws RadosException if the monitors do not answer, or refuse the token
+     */
     String redeem() {
-        if (!Instant.now().isBefore(expiry)) {
-            throw new ConfigException(
-                    "the join token has expired at " + expiry + ": get a new one with 'spirula token'");
-        }
         try (var guest = new ClusterAdmin(ClusterAdmin.client(JoinKeyNames.until(expiry), key.toBase64(), monHost)
                 .connect())) {
             return guest.key(Membership.CLIENT);
-        } catch (RadosException.TimedOut e) {
-            throw new ConfigException("no monitor answers at " + monHost + ": check the network and the firewall", e);
-        } catch (RadosException e) {
-            throw new ConfigException("the monitors refuse the join token: get a new one with 'spirula token'", e);
         }
     }
 

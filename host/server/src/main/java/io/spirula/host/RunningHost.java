@@ -8,12 +8,14 @@ import io.spirula.host.daemon.HostMemory;
 import io.spirula.host.daemon.Supervisor;
 import io.spirula.host.disk.DiskSet;
 import io.spirula.host.disk.Membership;
+import io.spirula.host.peer.PeerWatcher;
 import io.spirula.host.plan.ClusterCommand;
 import io.spirula.host.plan.ClusterState;
 import io.spirula.host.plan.KnownDisk;
 import io.spirula.librados.RadosException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -38,14 +40,17 @@ final class RunningHost {
     private final DaemonOwner process;
     private final DiskSet disks;
     private final String key;
+    private final @Nullable PeerWatcher peers;
     private final List<Supervisor> withoutDisk = new ArrayList<>();
     private @Nullable ClusterAdmin admin;
     private boolean hasSeenCluster;
+    private String absence = "";
 
     /**
      * Starts the daemons of prepared disks.
      *
      * @param addsDisks whether empty directories may become further disks
+     * @param peers null without {@code --peers}
      */
     RunningHost(
             DaemonOwner process,
@@ -53,17 +58,57 @@ final class RunningHost {
             DiskSet disks,
             Membership membership,
             boolean addsDisks,
+            @Nullable PeerWatcher peers,
             DaemonLogControl log) {
+        this.peers = peers;
         this.process = process;
         this.disks = disks;
         key = options.secrets().text().open(membership.key(), "the disks' labels");
         link = new ClusterLink(membership);
         daemons = new HostDaemons(
-                options, new HostMemory(process.heapBytes(), disks.all().size()), link::membership, log);
+                options,
+                new HostMemory(process.heapBytes(), disks.all().size()),
+                link::membership,
+                peers,
+                this::presentMonitors,
+                log);
         agents = disks.all().stream()
                 .map(disk -> new DiskAgent(disk, link, daemons, addsDisks && disks.isNew(disk)))
                 .toList();
         agents.forEach(agent -> agent.start(disks));
+    }
+
+    /** Returns the addresses of this server's monitors, as entries of {@code mon_host}. */
+    List<String> ownMonitors() {
+        return agents.stream()
+                .flatMap(DiskAgent::monitorAddress)
+                .map(address -> ClusterState.monHost(List.of(address)))
+                .toList();
+    }
+
+    /** Returns where the monitors are now according to their servers, or nothing without {@code --peers}. */
+    private List<String> presentMonitors() {
+        return peers == null
+                ? List.of()
+                : Stream.concat(
+                                ownMonitors().stream(),
+                                peers.view().monitors(link.membership().fsid().toString()).stream())
+                        .toList();
+    }
+
+    /** Returns whether the daemons look for all monitors at addresses that these have left. */
+    boolean hasLostMonitors() {
+        List<String> present = presentMonitors();
+        return admin != null
+                && link.latest() == null
+                && !present.isEmpty()
+                && Collections.disjoint(
+                        present, List.of(link.membership().monHost().split(",")));
+    }
+
+    /** Returns why the last {@link #refresh} has found no quorum. */
+    String absence() {
+        return absence;
     }
 
     /** Adds a daemon that has no disk, and stops before all others. */
@@ -80,6 +125,10 @@ final class RunningHost {
 
     /** Waits, and returns false if the process is to end. */
     boolean pause(Duration time) throws InterruptedException {
+        return pause(process, time);
+    }
+
+    static boolean pause(DaemonOwner process, Duration time) throws InterruptedException {
         return process.await(new CompletableFuture<>().completeOnTimeout(time, time.toMillis(), TimeUnit.MILLISECONDS));
     }
 
@@ -107,9 +156,19 @@ final class RunningHost {
             link.publish(null);
             boolean lacksDisk =
                     agents.stream().anyMatch(agent -> agent.warning().isPresent());
+            Membership machine = link.membership();
+            absence = "waiting for more than half of the monitors ("
+                    + Optional.ofNullable(peers)
+                            .flatMap(watcher -> watcher.view()
+                                    .absent(
+                                            machine.monitorHosts(),
+                                            machine.fsid().toString()))
+                            .map(servers -> "these servers must return: " + servers)
+                            .orElse(String.valueOf(e.getMessage()))
+                    + ")";
             LOG.warn(
-                    "waiting for more than half of the monitors ({}){}",
-                    e.getMessage(),
+                    "{}{}",
+                    absence,
                     lacksDisk ? "; if their disks are lost, stop this server and run 'spirula recover'" : "");
             return Optional.empty();
         }
@@ -121,9 +180,9 @@ final class RunningHost {
         while (polls > 0 && agents.stream().anyMatch(DiskAgent::isStartingMonitor) && pause(POLL)) {
             polls--;
         }
-        Membership machine = link.membership();
-        return await(ClusterAdmin.client(Membership.CLIENT, key, machine.monHost())
-                        .connectAsync())
+        List<String> present = presentMonitors();
+        String monHost = present.isEmpty() ? link.membership().monHost() : String.join(",", present);
+        return await(ClusterAdmin.client(Membership.CLIENT, key, monHost).connectAsync())
                 .map(ClusterAdmin::new);
     }
 
@@ -139,7 +198,8 @@ final class RunningHost {
             if (disk.host().equals(link.membership().host()) && state.map().isUp(disk.osd())) {
                 EntityAddr address = state.map().osd(disk.osd()).client().front();
                 boolean isHere = HostNetwork.isOwn(address.host());
-                boolean answers = HostNetwork.answers(address);
+                // Among peers, the name tells the server, and another one may have got the old address.
+                boolean answers = (isHere || peers == null) && HostNetwork.answers(address);
                 if (answers && !isHere) {
                     throw new ConfigException("these disks belong to the host " + disk.host() + ", which runs at "
                             + address.host() + ": put them into that machine, or stop its server");
@@ -147,7 +207,7 @@ final class RunningHost {
                 // This process has locked the disk. What answers may be a manager that has taken the port.
                 boolean isLocked = disks.labels().values().stream()
                         .anyMatch(label -> label.uuid().equals(disk.uuid()));
-                if (isHere && (isLocked || !answers)) {
+                if (isHere && !answers || isLocked && (isHere || peers != null)) {
                     former.add(Integer.toString(disk.osd()));
                 }
             }

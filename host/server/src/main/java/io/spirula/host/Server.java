@@ -8,17 +8,25 @@ import io.spirula.host.daemon.HostMemory;
 import io.spirula.host.daemon.Supervisor;
 import io.spirula.host.disk.DiskSet;
 import io.spirula.host.disk.Membership;
+import io.spirula.host.peer.PeerWatcher;
+import io.spirula.host.plan.CatchUp;
 import io.spirula.host.plan.ClusterCommand;
 import io.spirula.host.plan.ClusterState;
+import io.spirula.host.plan.KnownDisk;
 import io.spirula.host.plan.Layout;
 import io.spirula.host.plan.MonitorPlan;
+import io.spirula.host.plan.NodePlan;
 import io.spirula.host.plan.PoolPlan;
+import io.spirula.host.plan.SupersededDisk;
 import io.spirula.rgw.daemon.RgwMain;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class Server {
     private static final Logger LOG = LoggerFactory.getLogger(Server.class);
     private static final Duration STARTING_PERIOD = Duration.ofMillis(100);
+    private static final Duration PEER_PERIOD = Duration.ofMillis(500);
     private static final Duration PERIOD = Duration.ofSeconds(3);
 
     /** The time after which a start no longer waits for slow disks, and is reported although S3 does not answer. */
@@ -34,6 +43,9 @@ public final class Server {
 
     private final ServerOptions options;
     private final RunningHost host;
+    private final @Nullable PeerWatcher peers;
+    private final ServerProbes probes;
+    private final CatchUp catchUp;
     private final ServerReport report;
     private final ConsoleSetup console;
     private final long beganNanos = System.nanoTime();
@@ -48,9 +60,12 @@ public final class Server {
         void run() throws IOException;
     }
 
-    private Server(ServerOptions options, RunningHost host, PrintStream out) {
+    private Server(ServerOptions options, RunningHost host, ServerProbes probes, PrintStream out) {
         this.options = options;
         this.host = host;
+        this.probes = probes;
+        peers = host.daemons.peers();
+        catchUp = new CatchUp(host.link.membership().host());
         report = new ServerReport(options, out);
         console = new ConsoleSetup(options.mainEndpoint());
     }
@@ -63,18 +78,30 @@ public final class Server {
     public static void run(DaemonOwner process, ServerOptions options, DaemonLogControl log, PrintStream out)
             throws IOException, InterruptedException {
         new HostMemory(process.heapBytes(), options.directories().size()).requireEnough();
-        for (boolean isFirst = true; ; isFirst = false) {
-            DiskSet disks = DiskSet.examine(options.directories());
-            Membership membership = new ServerStartup(options, disks, out).prepare(isFirst && options.mayCreate());
-            RunningHost host = new RunningHost(process, options, disks, membership, isFirst, log);
-            try {
-                if (!new Server(options, host, out).serve()) {
+        try (PeerWatcher peers = options.peers() == null ? null : new PeerWatcher(options.peers());
+                ServerProbes probes = new ServerProbes(options.probePort(), peers)) {
+            for (boolean isFirst = true; ; isFirst = false) {
+                DiskSet disks = DiskSet.examine(options.directories());
+                boolean mayCreate = isFirst && options.mayCreate();
+                Optional<Membership> membership = peers == null
+                        ? Optional.of(new ServerStartup(options, disks, out).prepare(mayCreate))
+                        : new PeerStartup(options, disks, peers, probes, out)
+                                .prepare(mayCreate, () -> RunningHost.pause(process, PEER_PERIOD));
+                if (membership.isEmpty()) {
                     return;
                 }
-            } finally {
-                host.stop();
+                RunningHost host = new RunningHost(process, options, disks, membership.get(), isFirst, peers, log);
+                probes.setHost(host);
+                try {
+                    if (!new Server(options, host, probes, out).serve()) {
+                        return;
+                    }
+                } finally {
+                    probes.readiness.notServing("the daemons are stopping");
+                    host.stop();
+                }
+                host.release();
             }
-            host.release();
         }
     }
 
@@ -82,16 +109,25 @@ public final class Server {
     private boolean serve() throws InterruptedException {
         do {
             Membership machine = host.link.membership();
-            if (options.address() == null && HostNetwork.hasMoved(machine)) {
+            probes.beginRound();
+            if (peers == null
+                    ? options.address() == null && HostNetwork.hasMoved(machine)
+                    : HostNetwork.hasMoved(machine, options.address(), peers.ownAddresses())) {
                 LOG.warn(
                         "restarting the daemons, because this machine has another address than {} now",
-                        machine.address());
+                        machine.monitorAddress());
+                return true;
+            }
+            if (host.hasLostMonitors()) {
+                LOG.warn("restarting the daemons, because all monitors have other addresses now");
                 return true;
             }
             ClusterLink.Snapshot cluster = host.refresh().orElse(null);
-            if (cluster != null && cluster.state().isInMaintenance(machine.host())) {
+            if (cluster == null) {
+                probes.readiness.withoutQuorum(host.absence());
+            } else if (cluster.state().isInMaintenance(machine.host())) {
                 rest(machine);
-            } else if (cluster != null) {
+            } else {
                 act(cluster);
             }
         } while (host.pause(hasStarted || isLate() ? PERIOD : STARTING_PERIOD));
@@ -101,6 +137,7 @@ public final class Server {
     /** Keeps the gateway and the metadata server stopped during a maintenance. Each disk stops its own daemons. */
     private void rest(Membership machine) throws InterruptedException {
         report.maintenance(machine.host());
+        probes.readiness.notServing("the server is in maintenance");
         host.stopThoseWithoutDisk();
         gateway = null;
         listening = null;
@@ -119,21 +156,26 @@ public final class Server {
             if (!isLate() && !host.agents.stream().allMatch(agent -> agent.isSettled(state))) {
                 return;
             }
-            if (!isManaged && machine.isFounder()) {
-                attempt(
-                        "create the pools",
-                        () -> PoolPlan.creation(Layout.parse(machine.layout()), host.agents.size())
-                                .forEach(cluster.admin()::runTogether));
+            if (!isManaged && (machine.isFounder() || peers != null)) {
+                createPools(cluster, machine);
                 return;
             }
             ServerStartup.requireLayout(options, state);
         }
         startServices(cluster);
         hasStarted |= listening != null || !options.hasGateway() || isLate();
+        if (peers != null) {
+            attempt("look after this server's disks", () -> placeDisks(cluster, machine));
+        }
+        if (probes.isOpen() && hasStarted) {
+            attempt("tell whether this server is ready", () -> updateReadiness(cluster, machine));
+        }
         if (!hasStarted) {
             return;
         }
-        attempt("describe the cluster", () -> report.update(cluster, host.link, host.agents, listening));
+        attempt(
+                "describe the cluster",
+                () -> report.update(cluster, host.link, host.agents, listening, strangers(machine)));
         if (isManaged) {
             attempt("set the console up", () -> console.update(cluster, machine, listening));
         }
@@ -143,7 +185,83 @@ public final class Server {
         if (state.isCoordinator(machine.host())) {
             attempt("remove a monitor", () -> MonitorPlan.of(state).removal().ifPresent(cluster.admin()::change));
             attempt("add redundancy to the pools", () -> PoolPlan.next(state).forEach(cluster.admin()::change));
+            attempt("spread the data over the nodes", () -> NodePlan.next(state).forEach(cluster.admin()::change));
         }
+    }
+
+    /** Completes a new cluster, or waits for its creator. Among peers, the first write already has all its copies. */
+    private void createPools(ClusterLink.Snapshot cluster, Membership machine) {
+        if (!machine.isFounder()) {
+            waitBecause("the first server has yet to create the pools");
+            return;
+        }
+        Layout layout = Layout.parse(machine.layout());
+        List<KnownDisk> running = cluster.state().runningDisks();
+        List<String> absent = Stream.ofNullable(peers)
+                .flatMap(watcher -> watcher.view().hosts())
+                .filter(name -> running.stream().noneMatch(disk -> disk.host().equals(name)))
+                .toList();
+        int disks = peers == null ? host.agents.size() : running.size();
+        if (!absent.isEmpty()) {
+            waitBecause("the pools are created when these servers have joined: " + String.join(", ", absent));
+        } else if (layout.isErasure() && disks < layout.size()) {
+            waitBecause("the layout " + layout + " needs " + layout.size() + " disks, and there are " + disks);
+        } else {
+            attempt("create the pools", () -> PoolPlan.creation(layout, disks).forEach(cluster.admin()::runTogether));
+        }
+    }
+
+    private void waitBecause(String reason) {
+        probes.readiness.notServing(reason);
+        report.waiting(reason);
+    }
+
+    /** Tells the cluster where this server's disks are, and retires those in whose place it has got new ones. */
+    private void placeDisks(ClusterLink.Snapshot cluster, Membership machine) {
+        ClusterState state = cluster.state();
+        ClusterAdmin admin = cluster.admin();
+        host.daemons
+                .node()
+                .flatMap(node -> NodePlan.register(state, machine.host(), node))
+                .ifPresent(admin::change);
+        List<KnownDisk> missing = host.link.missing(state);
+        SupersededDisk.returned(state, machine.host()).forEach(admin::change);
+        SupersededDisk.next(state, missing).forEach(admin::change);
+        for (KnownDisk old : missing) {
+            if (SupersededDisk.isSuperseded(state, old)
+                    && !admin.ask(ClusterCommand.forOsd("osd safe-to-destroy", old.osd()))
+                            .path("safe_to_destroy")
+                            .isEmpty()) {
+                SupersededDisk.purge(old).forEach(admin::change);
+            }
+        }
+    }
+
+    private Optional<String> strangers(Membership machine) {
+        return Optional.ofNullable(peers)
+                .flatMap(watcher -> watcher.view().strangers(machine.fsid().toString()));
+    }
+
+    private void updateReadiness(ClusterLink.Snapshot cluster, Membership machine) {
+        ClusterState state = cluster.state();
+        if (gateway != null && (listening == null || gateway.isWaiting())) {
+            probes.readiness.notServing("the gateway does not listen");
+            return;
+        }
+        probes.readiness.serving();
+        Optional<String> lack = !host.agents.stream().allMatch(agent -> agent.isSettled(state))
+                ? Optional.of("an OSD is starting")
+                : strangers(machine)
+                        .or(() -> ClusterAdmin.await(
+                                catchUp.check(cluster.admin().rados().async(), state)));
+        List<String> running =
+                state.runningDisks().stream().map(KnownDisk::host).toList();
+        lack.ifPresentOrElse(
+                reason -> probes.readiness.behind(
+                        reason,
+                        peers != null && peers.view().isLastResort(running)
+                                || peers == null && running.stream().allMatch(machine.host()::equals)),
+                probes.readiness::caughtUp);
     }
 
     /** Tells the manager that the gateway which an earlier run of this server had is no longer expected. */

@@ -2,6 +2,7 @@ package io.spirula.host;
 
 import io.spirula.common.config.CephConf;
 import io.spirula.common.types.EntityAddr;
+import io.spirula.host.peer.PeerOptions;
 import io.spirula.host.plan.Layout;
 import io.spirula.rgw.daemon.FrontendEndpoint;
 import io.spirula.rgw.gateway.User;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param layout the layout of a new cluster; null for the default
  * @param mayCreate whether empty disks may become a new cluster
  * @param rootKey the key of the S3 root; null to keep or generate one
+ * @param probePort the port for probes and peers; null if there is none
+ * @param peers null unless the servers find each other by their names
  * @param conf further options for the daemons
  */
 public record ServerOptions(
@@ -32,6 +35,8 @@ public record ServerOptions(
         boolean mayCreate,
         boolean hasGateway,
         User.@Nullable AccessKey rootKey,
+        @Nullable Integer probePort,
+        @Nullable PeerOptions peers,
         CephConf conf,
         HostSecrets secrets) {
     public static final int DEFAULT_PORT = 7480;
@@ -48,6 +53,8 @@ public record ServerOptions(
                 null,
                 false,
                 false,
+                null,
+                null,
                 null,
                 secrets.conf(),
                 secrets);

@@ -19,6 +19,7 @@ import io.spirula.rgw.store.rados.GatewayPools;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,7 +42,11 @@ final class ServerReport {
     }
 
     void update(
-            ClusterLink.Snapshot cluster, ClusterLink link, List<DiskAgent> agents, RgwMain.@Nullable Started gateway) {
+            ClusterLink.Snapshot cluster,
+            ClusterLink link,
+            List<DiskAgent> agents,
+            RgwMain.@Nullable Started gateway,
+            Optional<String> strangers) {
         ClusterState state = cluster.state();
         Membership machine = link.membership();
         List<String> lines = new ArrayList<>();
@@ -84,6 +89,7 @@ final class ServerReport {
         Stream.of(
                         sharedDevices(state, machine.host()),
                         fullDisks(state),
+                        strangers.map(servers -> "the peers are not one cluster: " + servers).stream(),
                         PoolPlan.unplaceable(state).stream(),
                         LayoutPlan.unfinished(state).stream(),
                         link.missing(state).stream()
@@ -93,6 +99,10 @@ final class ServerReport {
                 .forEach(warning -> lines.add("WARNING      " + warning));
         agents.stream().flatMap(agent -> agent.unused().stream()).forEach(text -> lines.add("not in use   " + text));
         print(lines);
+    }
+
+    void waiting(String reason) {
+        print(List.of("waiting      " + reason));
     }
 
     void maintenance(String host) {

@@ -11,12 +11,14 @@ import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.Uuid;
+import io.spirula.host.HostNetwork.Addresses;
 import io.spirula.host.disk.DiskContents;
 import io.spirula.host.disk.DiskDirectory;
 import io.spirula.host.disk.DiskLabel;
 import io.spirula.host.disk.DiskSet;
 import io.spirula.host.disk.MachineNotes;
 import io.spirula.host.disk.Membership;
+import io.spirula.host.peer.PeerView;
 import io.spirula.host.plan.ClusterState;
 import io.spirula.host.plan.KnownDisk;
 import io.spirula.host.plan.Layout;
@@ -24,6 +26,7 @@ import io.spirula.host.plan.LayoutPlan;
 import io.spirula.host.plan.MonitorPlan;
 import io.spirula.host.plan.PoolPlan;
 import io.spirula.host.setup.NewCluster;
+import io.spirula.librados.RadosException;
 import io.spirula.rgw.daemon.FrontendEndpoint;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -32,6 +35,7 @@ import java.nio.file.Files;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +43,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Prepares the disks before any daemon runs: creates a cluster, joins one, or resumes the disks' own. A start that is
@@ -54,6 +59,23 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
      * @throws ConfigException if the server must not start
      */
     Membership prepare(boolean mayCreate) throws IOException, InterruptedException {
+        Optional<Membership> known = check(mayCreate);
+        JoinToken token = options.token();
+        Membership membership = known.isPresent()
+                ? resume(known.get())
+                : token != null
+                        ? joinWith(token)
+                        : create(hostName(), Addresses.of(HostNetwork.choose(options.address(), null, null)));
+        noteMounts();
+        return membership;
+    }
+
+    /**
+     * Locks the disks, and returns the membership that they have. Returns nothing if all are empty.
+     *
+     * @throws ConfigException if the server must not start
+     */
+    Optional<Membership> check(boolean mayCreate) throws IOException, InterruptedException {
         options.secrets().requireKey(disks);
         lock(disks);
         FrontendEndpoint main = options.mainEndpoint();
@@ -72,14 +94,19 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
         Optional<Membership> known = disks.membership();
         MachineNotes notes = MachineNotes.ofUser();
         known.ifPresent(notes::requireNotLeftBehind);
-        Membership membership = known.isPresent() ? resume(known.get()) : begin(mayCreate, notes);
-        for (DiskDirectory disk : disks.labels().keySet()) {
-            notes.noteMount(disk);
+        if (known.isEmpty()) {
+            requireNewDisks(mayCreate, notes);
         }
-        return membership;
+        return known;
     }
 
-    private Membership begin(boolean mayCreate, MachineNotes notes) throws IOException, InterruptedException {
+    void noteMounts() throws IOException {
+        for (DiskDirectory disk : disks.labels().keySet()) {
+            MachineNotes.ofUser().noteMount(disk);
+        }
+    }
+
+    private void requireNewDisks(boolean mayCreate, MachineNotes notes) throws IOException {
         requireAllDisks();
         if (!mayCreate) {
             throw new ConfigException("no directory has a cluster: are the disks mounted?");
@@ -87,8 +114,6 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
         for (DiskDirectory disk : disks.all()) {
             notes.requireMounted(disk);
         }
-        JoinToken token = options.token();
-        return token == null ? create() : join(token);
     }
 
     static void lock(DiskSet disks) throws InterruptedException {
@@ -108,29 +133,41 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
         }
     }
 
-    private Membership create() throws IOException, InterruptedException {
+    /** Creates a cluster on the empty disks. */
+    Membership create(String host, Addresses addresses) throws InterruptedException {
         List<DiskDirectory> all = disks.all();
-        Layout layout = Objects.requireNonNullElse(options.layout(), Layout.forDisks(all.size()));
-        if (layout.isErasure() && layout.k() + layout.m() > all.size()) {
-            throw new ConfigException("the layout " + layout + " needs " + (layout.k() + layout.m()) + " disks");
+        // Among peers, disks join later, and any server may stop, which only copies on three of them survive.
+        Layout layout =
+                Objects.requireNonNullElse(options.layout(), Layout.forDisks(options.peers() == null ? all.size() : 1));
+        if (options.peers() == null && layout.isErasure() && layout.size() > all.size()) {
+            throw new ConfigException("the layout " + layout + " needs " + layout.size() + " disks");
         }
         Instant now = Instant.now();
-        String address = HostNetwork.choose(options.address(), null, null);
         int port = options.portOfNewMonitors();
         List<Uuid> uuids =
                 Stream.generate(() -> Uuid.random(RANDOM)).limit(all.size()).toList();
         List<MonInfo> monitors = new ArrayList<>();
         for (int slot = 0; slot < Math.min(all.size(), MonitorPlan.MOST); slot++) {
-            HostNetwork.requireFree(InetAddress.ofLiteral(address), port + slot, "--mon-port");
+            HostNetwork.requireFree(InetAddress.ofLiteral(addresses.own()), port + slot, "--mon-port");
             monitors.add(MonInfo.of(
-                    KnownDisk.monitorName(uuids.get(slot)), EntityAddrs.of(EntityAddr.msgr2(address, port + slot, 0))));
+                    KnownDisk.monitorName(uuids.get(slot)),
+                    EntityAddrs.of(EntityAddr.msgr2(addresses.ofMonitors(), port + slot, 0))));
         }
         NewCluster cluster = NewCluster.generate(List.of(), RANDOM, now);
         MonMap map = MonMap.of(cluster.fsid(), 0, now, monitors);
         Keyring keys = cluster.keyring().withNewKey(Membership.CLIENT, EntityAuth.ADMIN_CAPS, RANDOM, now);
         String key = Objects.requireNonNull(keys.key(Membership.CLIENT)).toBase64();
         var membership = new Membership(
-                map.fsid(), hostName(), address, port, secrets().seal(key), monHost(map), layout.toString(), List.of());
+                map.fsid(),
+                host,
+                addresses.own(),
+                addresses.ofMonitors(),
+                port,
+                secrets().seal(key),
+                monHost(map),
+                List.of(host),
+                layout.toString(),
+                List.of());
         disks.update(all, disk -> {
             int osd = all.indexOf(disk);
             DiskLabel label = claim(
@@ -169,12 +206,33 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
         return HostName.brief().replaceAll("[^A-Za-z0-9_-]", "_").replaceFirst("^(default)?$", "host");
     }
 
-    private Membership join(JoinToken token) throws IOException, InterruptedException {
+    private Membership joinWith(JoinToken token) throws IOException, InterruptedException {
+        if (!Instant.now().isBefore(token.expiry())) {
+            throw new ConfigException(
+                    "the join token has expired at " + token.expiry() + ": get a new one with 'spirula token'");
+        }
         String address = HostNetwork.choose(
                 options.address(),
                 null,
                 MonHostParser.parse(token.monHost()).getFirst().front());
-        HostNetwork.requireFree(InetAddress.ofLiteral(address), options.portOfNewMonitors(), "--mon-port");
+        try {
+            return join(token, Addresses.of(address), null);
+        } catch (RadosException.TimedOut e) {
+            throw new ConfigException(
+                    "no monitor answers at " + token.monHost() + ": check the network and the firewall", e);
+        } catch (RadosException e) {
+            throw new ConfigException("the monitors refuse the join token: get a new one with 'spirula token'", e);
+        }
+    }
+
+    /**
+     * Makes the empty disks those of a further server.
+     *
+     * @param peers null without {@code --peers}. Among peers, a name is one server, so a known name has new disks
+     * @throws RadosException if the monitors do not answer or refuse; the disks are then unchanged
+     */
+    Membership join(JoinToken token, Addresses addresses, @Nullable PeerView peers) throws InterruptedException {
+        HostNetwork.requireFree(InetAddress.ofLiteral(addresses.own()), options.portOfNewMonitors(), "--mon-port");
         String key = token.redeem();
         ClusterState state;
         try (var admin = new ClusterAdmin(
@@ -182,22 +240,31 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
             state = admin.state();
             options.secrets()
                     .requireSameAs(
-                            admin.run("mon metadata"), PoolPlan.layout(state).isPresent());
+                            admin.run("mon metadata"),
+                            peers != null || PoolPlan.layout(state).isPresent());
         }
-        requireLayout(options, state);
+        if (peers == null || PoolPlan.layout(state).isPresent()) { // The pools wait for all peers.
+            requireLayout(options, state);
+        }
         if (disks.all().size() < 2 && PoolPlan.needsPairOfDisks(state)) {
             throw new ConfigException("this cluster puts two shards on each machine, so a further one needs two disks");
         }
         boolean isTaken = state.map().crushMap().itemId(hostName()) != null;
-        String host = hostName() + (isTaken ? "-" + HexFormat.of().toHexDigits(RANDOM.nextLong(), 6) : "");
+        String host = peers != null
+                ? peers.self()
+                : hostName() + (isTaken ? "-" + HexFormat.of().toHexDigits(RANDOM.nextLong(), 6) : "");
         var membership = new Membership(
                 state.map().fsid(),
                 host,
-                address,
+                addresses.own(),
+                addresses.ofMonitors(),
                 options.portOfNewMonitors(),
                 secrets().seal(key),
                 state.monHost(),
-                "",
+                state.monitorHosts(),
+                peers != null && peers.isFirst()
+                        ? PoolPlan.layout(state).map(Layout::toString).orElse("")
+                        : "",
                 List.of());
         disks.update(
                 disks.all(),
@@ -237,18 +304,15 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
                     + " disks with a monitor are here, and more than half are needed: mount the others, or run 'spirula recover' with the same directories if they are lost"
                     + disks.problems().stream().map(problem -> "; " + problem).collect(Collectors.joining()));
         }
-        Membership now = last.at(
-                HostNetwork.choose(options.address(), last.address(), peer.orElse(null)),
-                Objects.requireNonNullElse(options.monitorPort(), last.monitorPort()));
+        String address = HostNetwork.choose(options.address(), last.address(), peer.orElse(null));
+        Membership now =
+                last.at(address, address, Objects.requireNonNullElse(options.monitorPort(), last.monitorPort()));
         if (stored.isPresent()) {
             Map<String, DiskLabel> members = monitors.membersOf(stored.get());
             // With fewer than half here, the other machines replace the monitors that cannot listen at their addresses.
             boolean isCurrent = 2 * present >= known.size();
             MonMap moved = isCurrent ? moved(stored.get(), members, last, now) : stored.get();
-            for (DiskLabel label : members.values()) {
-                HostNetwork.requireFree(
-                        InetAddress.ofLiteral(now.address()), now.monitorPort() + label.monitorSlot(), "--mon-port");
-            }
+            requireFreePorts(now, members.values());
             monitors.adopt(moved.monitors().equals(stored.get().monitors()) ? moved : monitors.asNext(moved));
             now = isCurrent ? now.withMonHost(monHost(moved)) : now;
         }
@@ -257,7 +321,32 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
                     .distinct()
                     .collect(Collectors.joining(",")));
         }
-        now = now.withKey(secrets().reseal(now.key(), "the disks' labels"));
+        return resealed(now);
+    }
+
+    /** Resumes disks whose monitors follow their DNS name, and so tell the other monitors of a new address. */
+    Membership resumeAt(Membership last, Addresses addresses) throws InterruptedException {
+        Membership now = last.at(
+                addresses.own(),
+                addresses.ofMonitors(),
+                Objects.requireNonNullElse(options.monitorPort(), last.monitorPort()));
+        LocalMonitors monitors = LocalMonitors.read(disks, secrets());
+        monitors.newestMap()
+                .ifPresent(map -> requireFreePorts(now, monitors.membersOf(map).values()));
+        return resealed(now);
+    }
+
+    private static void requireFreePorts(Membership machine, Collection<DiskLabel> withMonitors) {
+        for (DiskLabel label : withMonitors) {
+            HostNetwork.requireFree(
+                    HostNetwork.ofListeningMonitors(machine),
+                    machine.monitorPort() + label.monitorSlot(),
+                    "--mon-port");
+        }
+    }
+
+    private Membership resealed(Membership machine) throws InterruptedException {
+        Membership now = machine.withKey(secrets().reseal(machine.key(), "the disks' labels"));
         relabel(disks, now);
         return now;
     }

@@ -27,6 +27,7 @@ public final class Problems {
     /** The checks that only say the same as another one in other words. */
     private static final List<Set<String>> SYNONYMS = List.of(
             Set.copyOf(ServiceProblems.OF_MDS),
+            Set.of("OSD_DOWN", "SERVER_DOWN"),
             Set.of("OSD_FULL", "POOL_FULL"),
             Set.of("OSD_BACKFILLFULL", "POOL_BACKFILLFULL"),
             Set.of("OSD_NEARFULL", "POOL_NEARFULL"));

@@ -54,6 +54,7 @@ import io.spirula.mgr.gateway.GatewayModule;
 import io.spirula.mgr.health.GatewayHealthModule;
 import io.spirula.mgr.health.MonitorHealthModule;
 import io.spirula.mgr.health.PgHealthModule;
+import io.spirula.mgr.health.ServerHealthModule;
 import io.spirula.mgr.module.ManagerCommandDispatcher;
 import io.spirula.mgr.module.ManagerModule;
 import io.spirula.mgr.module.ModuleRegistry;
@@ -212,6 +213,7 @@ public final class MgrDaemon implements MonToMgrInterface {
     private void addPgModules(Config config, Clock clock) {
         PgMap pgMap = reports.pgMap();
         modules.add("pg_health", r -> new PgHealthModule(cluster, pgMap, reports.health(), config, clock));
+        modules.add("server_health", r -> new ServerHealthModule(cluster));
         modules.add("monitor_health", r -> new MonitorHealthModule(cluster, config));
         modules.add("what_if", r -> new WhatIfModule(cluster, monitor, pgMap, r));
         modules.add("gateway_health", r -> new GatewayHealthModule(reports.services()));

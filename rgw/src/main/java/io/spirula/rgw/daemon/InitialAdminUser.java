@@ -1,5 +1,6 @@
 package io.spirula.rgw.daemon;
 
+import java.util.Objects;
 import io.spirula.common.config.ConfigException;
 import io.spirula.rgw.admin.UserCaps;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
@@ -46,12 +47,19 @@ record InitialAdminUser(GatewayStorageLayer gateway, boolean isRoot) {
             if (after.equals(before)) { // The gateway also starts while its store refuses writes.
                 return CompletableFuture.completedFuture(key);
             }
-            return gateway.users().replace(before, after).thenApply(done -> {
-                if (!done) {
-                    throw new ConfigException("the access key " + key.accessKey() + " belongs to another user");
-                }
-                return key;
-            });
+            return gateway.users()
+                    .replace(before, after)
+                    .thenCompose(done -> done ? CompletableFuture.completedFuture(key) : findAgain(before, given, key));
+        });
+    }
+
+    /** Repeats a refused change if another gateway has changed the user meanwhile. Each does so only once. */
+    private CompletableFuture<User.AccessKey> findAgain(@Nullable User before, User.@Nullable AccessKey given, User.AccessKey tried) {
+        return gateway.users().find(ID).thenCompose(now -> {
+            if (Objects.equals(now, before)) {
+                throw new ConfigException("the access key " + tried.accessKey() + " belongs to another user");
+            }
+            return find(given);
         });
     }
 

@@ -2,6 +2,8 @@ package io.spirula.rgw.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Optional;
+import java.util.ArrayDeque;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
@@ -30,6 +32,24 @@ class InitialAdminUserTest {
         user.find(GIVEN).join();
         assertThat(gateway.users().findByKey(old.accessKey()).join()).isNull();
         assertThat(user.find(null).join()).isEqualTo(GIVEN);
+    }
+
+    @Test
+    void gatewaysThatStartTogetherShareTheUser() {
+        var others = new ArrayDeque<Runnable>();
+        Random betweenReadAndWrite = new Random(2) {
+            @Override
+            protected int next(int bits) {
+                Optional.ofNullable(others.poll()).ifPresent(Runnable::run);
+                return super.next(bits);
+            }
+        };
+        GatewayStorageLayer shared = GatewayStorageLayer.open(
+                        new MemoryStore(), new VirtualReactor().clock(), betweenReadAndWrite, Duration.ZERO, EncryptionSettings.DEFAULT)
+                .join();
+        others.add(() -> new InitialAdminUser(shared, true).find(GIVEN).join());
+
+        assertThat(new InitialAdminUser(shared, true).find(null).join()).isEqualTo(GIVEN);
     }
 
     @Test

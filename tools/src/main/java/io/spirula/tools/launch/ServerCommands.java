@@ -6,6 +6,7 @@ import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.ConfigValueParser;
+import io.spirula.common.config.HostName;
 import io.spirula.common.config.OptionSupportCheck;
 import io.spirula.common.config.RgwConf;
 import io.spirula.common.crypto.AesGcm;
@@ -23,6 +24,9 @@ import io.spirula.host.ServerOptions;
 import io.spirula.host.daemon.IdleMemoryRelease;
 import io.spirula.host.disk.DiskDirectory;
 import io.spirula.host.disk.DiskSet;
+import io.spirula.host.peer.ClusterSecret;
+import io.spirula.host.peer.Peer;
+import io.spirula.host.peer.PeerOptions;
 import io.spirula.host.plan.Layout;
 import io.spirula.librados.RadosEnvironment;
 import io.spirula.librados.RadosException;
@@ -33,9 +37,11 @@ import io.spirula.tools.cli.ProgramVersion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.security.Security;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -111,6 +117,35 @@ public final class ServerCommands {
                 description = "Join a cluster; see 'spirula token'. Also read from SPIRULA_JOIN_TOKEN.")
         @Nullable
         String token;
+
+        @Option(
+                names = "--peers",
+                paramLabel = "NAMES",
+                description =
+                        "Form one cluster with these DNS names, or those in file:PATH; needs SPIRULA_CLUSTER_SECRET.")
+        @Nullable
+        String peers;
+
+        @Option(
+                names = "--name",
+                paramLabel = "HOST",
+                description = "This server among the peers (default: its host name).")
+        @Nullable
+        String name;
+
+        @Option(
+                names = "--node",
+                paramLabel = "NODE",
+                description = "The machine that this peer may share with others.")
+        @Nullable
+        String node;
+
+        @Option(
+                names = "--probe-port",
+                paramLabel = "PORT",
+                description = "The port for /livez, /readyz and the peers (default: 7490 with --peers, else none).")
+        @Nullable
+        Integer probePort;
 
         @Option(
                 names = "--port",
@@ -198,6 +233,10 @@ public final class ServerCommands {
         @Override
         public Integer call() {
             ServerOptions options = options(System.getenv());
+            if (peers != null) { // The JVM would remember an address for 30 s, and a missing one for 10.
+                Security.setProperty("networkaddress.cache.ttl", "2");
+                Security.setProperty("networkaddress.cache.negative.ttl", "0");
+            }
             IdleMemoryRelease.start(2 * directories.size() + 1);
             AesGcm.expectBulkData();
             return launch(options.conf(), isVerbose, (process, log) -> Server.run(process, options, log, System.out));
@@ -214,6 +253,28 @@ public final class ServerCommands {
             return file.with(RgwConf.RGW_CRYPT_ENCRYPT_ALL, encryptAll);
         }
 
+        private @Nullable PeerOptions peerOptions(Map<String, String> environment, boolean hasToken) {
+            if (peers == null) {
+                if (name != null || node != null) {
+                    throw new ConfigException("--name and --node need --peers");
+                }
+                return null;
+            }
+            if (hasToken) {
+                throw new ConfigException(
+                        "give either --peers or a join token: peers get their tokens from each other");
+            }
+            if (node != null && !node.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,252}")) {
+                throw new ConfigException("--node needs the name of a machine, such as worker-1");
+            }
+            return new PeerOptions(
+                    peers,
+                    Objects.requireNonNullElse(probePort, Peer.DEFAULT_PORT),
+                    (name != null ? name : HostName.brief()).toLowerCase(Locale.ROOT),
+                    node,
+                    new ClusterSecret(RootKey.value(environment, ClusterSecret.VARIABLE)));
+        }
+
         ServerOptions options(Map<String, String> environment) {
             if (memory != null && !memory.matches("[1-9][0-9]{0,6}[MGmg]i?B?")) {
                 throw new ConfigException("--memory needs a whole number of MiB or GiB, such as 768M or 2G");
@@ -221,7 +282,8 @@ public final class ServerCommands {
             if (!Set.of("create", "fail").contains(ifEmpty)) {
                 throw new ConfigException("--if-empty is 'create' or 'fail'");
             }
-            if (Stream.of(port, consolePort, monitorPort).anyMatch(one -> one != null && (one < 1 || one > 65_526))) {
+            if (Stream.of(port, consolePort, monitorPort, probePort)
+                    .anyMatch(one -> one != null && (one < 1 || one > 65_526))) {
                 throw new ConfigException("a port is a number from 1 to 65526");
             }
             for (Path directory : directories) {
@@ -242,6 +304,7 @@ public final class ServerCommands {
             }
             String plain = "port=" + Objects.requireNonNullElse(port, ServerOptions.DEFAULT_PORT);
             HostSecrets secrets = daemons.secrets();
+            PeerOptions amongPeers = peerOptions(environment, join != null);
             return new ServerOptions(
                     directories,
                     frontends == null ? plain : port == null ? frontends : plain + " " + frontends,
@@ -253,6 +316,8 @@ public final class ServerCommands {
                     ifEmpty.equals("create"),
                     !lacksGateway,
                     given != null ? given : RootKey.in(environment),
+                    amongPeers == null ? probePort : Integer.valueOf(amongPeers.port()),
+                    amongPeers,
                     withEncryption(secrets.conf()),
                     secrets);
         }

@@ -25,5 +25,11 @@ public final class DeploymentMetadata {
     /** The directories of a server's disks, separated by commas. */
     public static final String DISKS = "deployment_disks";
 
+    /** The value {@code true}, if a server finds the others through {@code --peers}. */
+    public static final String HAS_PEERS = "deployment_peers";
+
+    /** The machine on which such a server runs, perhaps beside others, if it knows. */
+    public static final String NODE = "deployment_node";
+
     private DeploymentMetadata() {}
 }

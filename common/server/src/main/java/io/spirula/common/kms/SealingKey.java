@@ -15,6 +15,7 @@ import java.util.concurrent.CompletionException;
 import java.util.random.RandomGenerator;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
+import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +67,22 @@ public final class SealingKey {
         }
         Bytes key = await(wrapping.unwrap(wrapped), "cannot decrypt " + what);
         return new SealingKey(new SecretKeySpec(key.toArray(), "AES"), wrapped);
+    }
+
+    /**
+     * Returns the key that everyone gets who knows a secret. It is never stored, and so has no wrapped form.
+     *
+     * @param purpose gives each use of a secret another key
+     * @param secret random bytes or characters, and no password: the derivation is fast
+     */
+    public static SealingKey derive(String purpose, Bytes secret) {
+        try {
+            Mac mac = Mac.getInstance("HmacSHA256");
+            mac.init(new SecretKeySpec(secret.toArray(), mac.getAlgorithm()));
+            return new SealingKey(new SecretKeySpec(mac.doFinal(purpose.getBytes(StandardCharsets.UTF_8)), "AES"), "");
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     private static <T> T await(CompletableFuture<T> call, String failure) {

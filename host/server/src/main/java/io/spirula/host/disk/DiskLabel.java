@@ -57,7 +57,7 @@ public record DiskLabel(Membership membership, Uuid uuid, int osd, Stage stage, 
     }
 
     public EntityAddr monitorAddress() {
-        return EntityAddr.msgr2(membership.address(), membership.monitorPort() + monitorSlot, 0);
+        return EntityAddr.msgr2(membership.monitorAddress(), membership.monitorPort() + monitorSlot, 0);
     }
 
     String encode() {
@@ -67,9 +67,11 @@ public record DiskLabel(Membership membership, Uuid uuid, int osd, Stage stage, 
                 "fsid=" + membership.fsid(),
                 "host=" + membership.host(),
                 "address=" + membership.address(),
+                "mon_address=" + membership.monitorAddress(),
                 "mon_port=" + membership.monitorPort(),
                 "key=" + membership.key(),
                 "mon_host=" + membership.monHost(),
+                "mon_servers=" + String.join(",", membership.monitorHosts()),
                 "layout=" + membership.layout(),
                 "recoveries=" + String.join(",", membership.recoveries()),
                 "uuid=" + uuid,
@@ -77,6 +79,10 @@ public record DiskLabel(Membership membership, Uuid uuid, int osd, Stage stage, 
                 "stage=" + stage,
                 "mon_slot=" + monitorSlot + "\n");
         return sealed(fields);
+    }
+
+    private static List<String> names(String text) {
+        return Stream.of(text.split(",")).filter(name -> !name.isEmpty()).toList();
     }
 
     private static String sealed(String fields) {
@@ -104,13 +110,13 @@ public record DiskLabel(Membership membership, Uuid uuid, int osd, Stage stage, 
                 Uuid.parse(field.apply("fsid")),
                 field.apply("host"),
                 field.apply("address"),
+                fields.getProperty("mon_address", field.apply("address")),
                 Integer.parseInt(field.apply("mon_port")),
                 field.apply("key"),
                 field.apply("mon_host"),
+                names(field.apply("mon_servers")),
                 field.apply("layout"),
-                Stream.of(field.apply("recoveries").split(","))
-                        .filter(name -> !name.isEmpty())
-                        .toList());
+                names(field.apply("recoveries")));
         return new DiskLabel(
                 membership,
                 Uuid.parse(field.apply("uuid")),

@@ -12,19 +12,24 @@ import java.util.List;
  *
  * @param host the machine's name in the CRUSH map
  * @param address the machine's last IP address
+ * @param monitorAddress the IP address under which others reach its monitors; the same, unless its DNS name has another
  * @param monitorPort the first of the ports for its monitors
  * @param key the cephx key of {@link #CLIENT}, in Base64, as a {@link SealedText}
  * @param monHost the monitors' last known addresses
- * @param layout the layout with which this machine has created the cluster; empty if it has joined one
+ * @param monitorHosts the servers that had the monitors last
+ * @param layout the layout with which this machine has created the cluster; empty if it has joined one, unless in the
+ *     place of its creator
  * @param recoveries a unique name for each time that {@code spirula recover} has dropped monitors, oldest first
  */
 public record Membership(
         Uuid fsid,
         String host,
         String address,
+        String monitorAddress,
         int monitorPort,
         String key,
         String monHost,
+        List<String> monitorHosts,
         String layout,
         List<String> recoveries) {
     /** The name under which servers manage their cluster. */
@@ -39,7 +44,7 @@ public record Membership(
     /** Returns whether an address is one of those that the machine has for its monitors. */
     public boolean isHere(EntityAddr monitor) {
         int slot = monitor.port() - monitorPort;
-        return monitor.host().equals(address) && slot >= 0 && slot < MONITOR_PORTS;
+        return monitor.host().equals(monitorAddress) && slot >= 0 && slot < MONITOR_PORTS;
     }
 
     /** Returns whether this machine has created the cluster. */
@@ -47,22 +52,39 @@ public record Membership(
         return !layout.isEmpty();
     }
 
-    public Membership at(String newAddress, int newMonitorPort) {
-        return new Membership(fsid, host, newAddress, newMonitorPort, key, monHost, layout, recoveries);
+    public Membership at(String newAddress, String newMonitorAddress, int newMonitorPort) {
+        return new Membership(
+                fsid,
+                host,
+                newAddress,
+                newMonitorAddress,
+                newMonitorPort,
+                key,
+                monHost,
+                monitorHosts,
+                layout,
+                recoveries);
     }
 
     public Membership withKey(String resealed) {
-        return new Membership(fsid, host, address, monitorPort, resealed, monHost, layout, recoveries);
+        return new Membership(
+                fsid, host, address, monitorAddress, monitorPort, resealed, monHost, monitorHosts, layout, recoveries);
     }
 
     public Membership withMonHost(String addresses) {
-        return new Membership(fsid, host, address, monitorPort, key, addresses, layout, recoveries);
+        return withMonitors(addresses, monitorHosts);
+    }
+
+    public Membership withMonitors(String addresses, List<String> hosts) {
+        return new Membership(
+                fsid, host, address, monitorAddress, monitorPort, key, addresses, hosts, layout, recoveries);
     }
 
     public Membership withRecovery(Uuid name, boolean isForced) {
         List<String> all = new ArrayList<>(recoveries);
         all.add((isForced ? FORCED : "") + name);
-        return new Membership(fsid, host, address, monitorPort, key, monHost, layout, List.copyOf(all));
+        return new Membership(
+                fsid, host, address, monitorAddress, monitorPort, key, monHost, monitorHosts, layout, List.copyOf(all));
     }
 
     /** Returns whether all recoveries of {@code other} are also in this history. */

@@ -18,6 +18,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -123,12 +124,32 @@ public record ClusterState(
     }
 
     /** Returns the name of an OSD's host in the CRUSH map, or an empty string. */
-    String hostOf(int osd) {
+    public String hostOf(int osd) {
         CrushMap crush = map.crushMap();
         var parent = crush.parent(osd);
         return parent == null || parent.type() != crush.typeId("host")
                 ? ""
                 : String.valueOf(crush.itemName(parent.id()));
+    }
+
+    /** Returns an OSD's CRUSH weight, in which 0x10000 is one TiB. */
+    long weightOf(int osd) {
+        return Objects.requireNonNullElse(map.crushMap().itemWeight(osd), 0);
+    }
+
+    /** Returns the servers that have the monitors. */
+    public List<String> monitorHosts() {
+        return disks().stream()
+                .filter(disk -> monitors.containsKey(disk.monitor()))
+                .map(KnownDisk::host)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /** Returns the disks whose OSDs are up. */
+    public List<KnownDisk> runningDisks() {
+        return disks().stream().filter(disk -> map.isUp(disk.osd())).toList();
     }
 
     Optional<KnownDisk> diskOf(String monitor) {

@@ -72,7 +72,7 @@ public record FaultTolerance(int serving, int keeping) {
     }
 
     /** Returns how many of the places can be lost so that {@code needed} members remain, given each member's place. */
-    private static int spare(List<String> places, int needed) {
+    static int spare(List<String> places, int needed) {
         Iterator<Integer> largestFirst = places.stream()
                 .distinct()
                 .map(place -> Collections.frequency(places, place))

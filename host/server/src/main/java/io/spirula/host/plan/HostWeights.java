@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -33,7 +32,7 @@ record HostWeights(List<List<Long>> hosts, long total) {
         Map<String, List<Long>> hosts = new TreeMap<>();
         long total = 0;
         for (int osd : root == null ? List.<Integer>of() : map.crushMap().leaves(root)) {
-            long weight = Objects.requireNonNullElse(map.crushMap().itemWeight(osd), 0);
+            long weight = state.weightOf(osd);
             String host = state.hostOf(osd);
             total += weight;
             if (map.isUp(osd) && map.isIn(osd) && weight > 0 && !host.isEmpty()) {

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -32,13 +33,18 @@ public record MonitorPlan(ClusterState state, List<KnownDisk> wanted) {
     public static MonitorPlan of(ClusterState state) {
         List<KnownDisk> disks = state.disks().stream()
                 .filter(disk -> !state.isDestroyed(disk.osd()) && !RetiredDisk.isRetired(state, disk))
+                .filter(disk -> !SupersededDisk.isSuperseded(state, disk))
                 .toList();
         Predicate<KnownDisk> hasMonitor = disk -> state.monitors().containsKey(disk.monitor());
         List<KnownDisk> candidates = disks.stream()
                 .filter(hasMonitor.or(disk -> isWorking(state, disk) && !isPassedOver(state, disk.monitor())))
                 .collect(Collectors.toCollection(ArrayList::new));
-        Map<String, Long> perHost =
-                candidates.stream().collect(Collectors.groupingBy(KnownDisk::host, Collectors.counting()));
+        // Servers that share a node share their host in the CRUSH map.
+        Map<Integer, String> buckets = candidates.stream()
+                .filter(disk -> !state.hostOf(disk.osd()).isEmpty())
+                .collect(Collectors.toMap(KnownDisk::osd, disk -> state.hostOf(disk.osd())));
+        Function<KnownDisk, String> hostOf = disk -> buckets.getOrDefault(disk.osd(), disk.host());
+        Map<String, Long> perHost = candidates.stream().collect(Collectors.groupingBy(hostOf, Collectors.counting()));
         boolean pairsFit =
                 perHost.values().stream().mapToLong(count -> Math.min(2, count)).sum() >= MOST;
         // Three monitors survive fewer disks than five, which pays only if the pools survive a host, too.
@@ -50,7 +56,7 @@ public record MonitorPlan(ClusterState state, List<KnownDisk> wanted) {
 
         List<KnownDisk> wanted = new ArrayList<>();
         ToLongFunction<KnownDisk> onHost = disk -> wanted.stream()
-                .filter(other -> other.host().equals(disk.host()))
+                .filter(other -> hostOf.apply(other).equals(hostOf.apply(disk)))
                 .count();
         // A disk that is only down keeps its monitor until it is marked out.
         Comparator<KnownDisk> preference = Comparator.<KnownDisk, Boolean>comparing(

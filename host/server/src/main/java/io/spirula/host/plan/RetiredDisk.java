@@ -1,7 +1,6 @@
 package io.spirula.host.plan;
 
 import java.util.List;
-import java.util.Objects;
 
 /**
  * The record with which {@code spirula remove-osd} asks a server to give up a drained disk. The disk's monitor leaves
@@ -27,6 +26,6 @@ public final class RetiredDisk {
 
     public static boolean isRetired(ClusterState state, KnownDisk disk) {
         return disk.uuid().toString().equals(state.records().get(RECORDS + disk.osd()))
-                && Objects.requireNonNullElse(state.map().crushMap().itemWeight(disk.osd()), 0) == 0;
+                && state.weightOf(disk.osd()) == 0;
     }
 }

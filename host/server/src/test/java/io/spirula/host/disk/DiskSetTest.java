@@ -24,7 +24,16 @@ class DiskSetTest {
 
     private Membership newCluster() {
         return new Membership(
-                Uuid.random(random), "one", "fd00::1", 7482, "a+/key==", "[v2:[fd00::1]:7482]", "2+2", List.of());
+                Uuid.random(random),
+                "one",
+                "fd00::1",
+                "fd00::2",
+                7482,
+                "a+/key==",
+                "[v2:[fd00::2]:7482]",
+                List.of("one", "two"),
+                "2+2",
+                List.of());
     }
 
     private Path disk(String name, Membership membership) throws IOException {
