@@ -1,6 +1,5 @@
 package io.spirula.rgw.daemon;
 
-import java.util.Objects;
 import io.spirula.common.config.ConfigException;
 import io.spirula.rgw.admin.UserCaps;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
@@ -9,6 +8,7 @@ import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.iam.SessionRevocation;
 import io.spirula.rgw.operation.DefaultOwnership;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,7 +54,8 @@ record InitialAdminUser(GatewayStorageLayer gateway, boolean isRoot) {
     }
 
     /** Repeats a refused change if another gateway has changed the user meanwhile. Each does so only once. */
-    private CompletableFuture<User.AccessKey> findAgain(@Nullable User before, User.@Nullable AccessKey given, User.AccessKey tried) {
+    private CompletableFuture<User.AccessKey> findAgain(
+            @Nullable User before, User.@Nullable AccessKey given, User.AccessKey tried) {
         return gateway.users().find(ID).thenCompose(now -> {
             if (Objects.equals(now, before)) {
                 throw new ConfigException("the access key " + tried.accessKey() + " belongs to another user");

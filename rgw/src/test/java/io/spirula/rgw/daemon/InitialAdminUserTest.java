@@ -2,8 +2,6 @@ package io.spirula.rgw.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Optional;
-import java.util.ArrayDeque;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
@@ -11,6 +9,8 @@ import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.store.MemoryStore;
 import io.spirula.rgw.store.VirtualReactor;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -45,7 +45,11 @@ class InitialAdminUserTest {
             }
         };
         GatewayStorageLayer shared = GatewayStorageLayer.open(
-                        new MemoryStore(), new VirtualReactor().clock(), betweenReadAndWrite, Duration.ZERO, EncryptionSettings.DEFAULT)
+                        new MemoryStore(),
+                        new VirtualReactor().clock(),
+                        betweenReadAndWrite,
+                        Duration.ZERO,
+                        EncryptionSettings.DEFAULT)
                 .join();
         others.add(() -> new InitialAdminUser(shared, true).find(GIVEN).join());
 

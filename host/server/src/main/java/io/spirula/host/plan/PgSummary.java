@@ -38,8 +38,7 @@ public record PgSummary(PgId id, Set<String> states, int reportedEpoch, List<Int
         Map<PgId, PgSummary> reports = new TreeMap<>();
         CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
         for (int osd : osds) {
-            String command =
-                    ClusterCommand.of("pg ls-by-osd", "osd", osd).json();
+            String command = ClusterCommand.of("pg ls-by-osd", "osd", osd).json();
             done = done.thenCompose(_ -> rados.mgrCommand(command, Bytes.EMPTY))
                     .thenAccept(list -> ClusterState.parse(list)
                             .path("pg_stats")
