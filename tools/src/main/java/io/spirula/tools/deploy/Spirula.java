@@ -6,6 +6,7 @@ import io.spirula.host.disk.DiskDirectory;
 import io.spirula.librados.RadosException;
 import io.spirula.tools.cli.PicocliProgram;
 import io.spirula.tools.launch.ServerCommands;
+import io.spirula.tools.s3.SmokeTestCommand;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,12 +32,13 @@ import picocli.CommandLine.Parameters;
             ServiceSubcommands.ReplaceDisk.class,
             ServerCommands.ChangeLayout.class,
             ServerCommands.Recover.class,
+            SmokeTestCommand.class,
             DiskListing.Subcommand.class,
             ServiceSubcommands.RemoveOsd.class,
             ServiceSubcommands.HostMaintenance.class
         },
         description = {
-            "server, token, replace-disk, change-layout and recover are for servers: see docs/operate/server.md.",
+            "The commands from server to smoke-test are for servers: see docs/operate/server.md.",
             "devices, remove-osd and maintenance are also for servers, with --conf DISK.",
             "The other commands maintain a cluster of separate daemons: see docs/operate/operations.md.",
             "They run as root on a host with a monitor, and reach the other hosts by ssh as root.",

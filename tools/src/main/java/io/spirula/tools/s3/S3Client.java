@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Sends path-style S3 requests with AWS Signature Version 4. Bodies are kept in memory. */
-public record S3Client(URI endpoint, String accessKey, String secretKey) {
+public record S3Client(URI endpoint, String accessKey, String secretKey, PooledHttpClient http) {
     /** The value of {@link #PAYLOAD} for a body that the signature does not cover. */
     public static final String UNSIGNED = AwsRequestSigner.UNSIGNED_PAYLOAD;
     /** The header with the body's SHA-256. */
@@ -25,6 +25,11 @@ public record S3Client(URI endpoint, String accessKey, String secretKey) {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final PooledHttpClient CLIENT = new PooledHttpClient(null, null);
+
+    /** Creates a client that trusts the certificates that Java trusts. */
+    public S3Client(URI endpoint, String accessKey, String secretKey) {
+        this(endpoint, accessKey, secretKey, CLIENT);
+    }
 
     /** Creates a bucket unless this user has it already. */
     public void createBucket(String bucket) {
@@ -73,7 +78,7 @@ public record S3Client(URI endpoint, String accessKey, String secretKey) {
         headers.forEach(request::header);
         try {
             HttpResponse<byte[]> answer =
-                    CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofByteArray(), TIMEOUT);
+                    http.send(request.build(), HttpResponse.BodyHandlers.ofByteArray(), TIMEOUT);
             if (answer.statusCode() >= 400) {
                 throw new IOException(method + " " + path + " failed with the status " + answer.statusCode());
             }

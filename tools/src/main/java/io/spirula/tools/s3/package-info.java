@@ -1,2 +1,2 @@
-/** The small S3 client with which the tools exercise a gateway on this host. */
+/** The small S3 client with which the tools exercise a gateway. */
 package io.spirula.tools.s3;

@@ -54,6 +54,12 @@ class ServerGuideTest {
         s3.put("bucket", "key", DATA);
         assertThat(run(block("Starting", 1) + "\n/usr/bin/rbd ls").ok().out())
                 .contains("4 osds", s3.secretKey(), "vm-disk");
+        String smokeTest = "spirula smoke-test " + s3.endpoint();
+        run(smokeTest).ok();
+        assertThat(run("RGW_SECRET_KEY=wrong " + smokeTest).err()).hasLineCount(1).contains("403");
+        assertThat(run(smokeTest + " --wait 1s --ready http://127.0.0.1:1").err())
+                .hasLineCount(1)
+                .contains("127.0.0.1:1 is not ready");
         assertThat(run(command).err()).hasLineCount(1).contains("in use by another process");
         assertThat(run("spirula server /mnt/other --port " + port).err())
                 .hasLineCount(1)

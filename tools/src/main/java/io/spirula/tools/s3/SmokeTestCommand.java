@@ -1,0 +1,117 @@
+package io.spirula.tools.s3;
+
+import io.spirula.common.aws.EndpointUrl;
+import io.spirula.common.config.ConfigException;
+import io.spirula.common.config.ConfigValueParser;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.RetryBackoff;
+import io.spirula.common.http.client.PooledHttpClient;
+import io.spirula.common.http.client.UnverifiedTls;
+import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.rgw.daemon.RootKey;
+import io.spirula.rgw.gateway.User;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.LockSupport;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The command {@code spirula smoke-test}, which {@code helm test} runs. The image has no other HTTP client. */
+@Command(
+        name = "smoke-test",
+        description = "Write, read and delete an S3 object, with RGW_ACCESS_KEY and RGW_SECRET_KEY.",
+        footer = "spirula smoke-test http://10.0.0.1:7480")
+public final class SmokeTestCommand implements Callable<Integer> {
+    /** Larger than the objects that the gateway keeps in the index, so that the data pool is used. */
+    private static final int OBJECT_BYTES = 1 << 20;
+
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
+    private static final RetryBackoff RETRY = RetryBackoff.constant(Duration.ofSeconds(1));
+
+    @Parameters(paramLabel = "URL", description = "The S3 endpoint.")
+    String endpoint = "";
+
+    @Option(names = "--ready", paramLabel = "URL", description = "First wait for /readyz at this probe port.")
+    List<String> probePorts = new ArrayList<>();
+
+    @Option(names = "--wait", paramLabel = "TIME", description = "How long to wait for each server (default: 2m).")
+    String wait = "2m";
+
+    @Option(names = "--no-verify-ssl", description = "Accept any certificate.")
+    boolean acceptsAnyCertificate;
+
+    @Override
+    public Integer call() {
+        User.AccessKey key = RootKey.in(System.getenv());
+        if (key == null) {
+            throw new ConfigException("set RGW_ACCESS_KEY and RGW_SECRET_KEY");
+        }
+        Duration patience = ConfigValueParser.span("--wait", wait);
+        PooledHttpClient http = new PooledHttpClient(acceptsAnyCertificate ? UnverifiedTls.CONTEXT : null, null);
+        S3Client s3 = new S3Client(url(endpoint), key.accessKey(), key.secretKey(), http);
+        try {
+            for (URI server : probePorts.stream().map(SmokeTestCommand::url).toList()) {
+                await(http, server.resolve("/readyz"), patience);
+            }
+            await(http, s3.endpoint().resolve("/minio/health/ready"), patience);
+            writeAndRead(s3);
+            System.out.println("S3 has stored, returned and deleted an object");
+            return 0;
+        } catch (IOException | UncheckedIOException e) {
+            Throwable reason = e instanceof UncheckedIOException ? Objects.requireNonNull(e.getCause()) : e;
+            System.err.println("spirula: " + reason.getMessage());
+            return 1;
+        }
+    }
+
+    private static URI url(String text) {
+        return EndpointUrl.parse(text)
+                .filter(url -> url.getHost() != null)
+                .orElseThrow(() -> new ConfigException("'" + text + "' is not " + EndpointUrl.FORM));
+    }
+
+    private static void await(PooledHttpClient http, URI page, Duration patience) throws IOException {
+        RetryBackoff.Retries retries = RETRY.start(NettyReactor.SYSTEM_CLOCK, ThreadLocalRandom.current(), patience);
+        while (true) {
+            try {
+                HttpResponse<String> answer = http.send(
+                        HttpRequest.newBuilder(page).build(), HttpResponse.BodyHandlers.ofString(), PROBE_TIMEOUT);
+                if (answer.statusCode() != 200) {
+                    throw new IOException((answer.statusCode() + " " + answer.body()).strip());
+                }
+                System.out.println(page.getAuthority() + " is ready");
+                return;
+            } catch (IOException e) {
+                if (retries.isExpired()) {
+                    throw new IOException(page.getAuthority() + " is not ready: " + e.getMessage(), e);
+                }
+                LockSupport.parkNanos(retries.next().toNanos());
+            }
+        }
+    }
+
+    private static void writeAndRead(S3Client s3) throws IOException {
+        byte[] random = new byte[OBJECT_BYTES];
+        ThreadLocalRandom.current().nextBytes(random);
+        String bucket = "smoke-test-" + UUID.randomUUID();
+        s3.createBucket(bucket);
+        s3.put(bucket, "object", Bytes.wrap(random));
+        if (!s3.get(bucket, "object").equals(Bytes.wrap(random))) {
+            throw new IOException("the object in the bucket " + bucket + " differs from what was written");
+        }
+        s3.send("DELETE", "/" + bucket + "/object", Map.of(), Map.of(), Bytes.EMPTY);
+        s3.send("DELETE", "/" + bucket, Map.of(), Map.of(), Bytes.EMPTY);
+    }
+}
