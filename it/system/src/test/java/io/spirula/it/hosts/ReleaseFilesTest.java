@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.support.Prerequisites;
 import io.spirula.it.support.Tier;
+import io.spirula.it.tier.InstalledPrograms;
 import io.spirula.it.tier.ReleaseDirectory;
 import io.spirula.it.tier.SystemTest;
 import java.io.IOException;
@@ -62,6 +63,19 @@ class ReleaseFilesTest {
                                 shell(
                                         "SPIRULA_JAVA_HOME= SPIRULA_JAVA_OPTS=-XshowSettings:properties tarball/bin/ceph --version 2>&1")))
                 .contains("/tarball/lib/runtime\n", "ceph version", "spirula-" + version());
+    }
+
+    @Test
+    void theChartHasTheVersionOfTheReleaseAndRunsItsImage() throws IOException {
+        String chart = ReleaseDirectory.file("spirula-" + version() + ".tgz").toString();
+        String helm = InstalledPrograms.fromConda("helm").toString();
+        String image = new ObjectMapper()
+                .readTree(shell("tar -xOf \"$0\"/*-image-*.tar manifest.json").getFirst())
+                .at("/0/RepoTags/0")
+                .asText();
+        assertThat(shell("'%s' show chart '%s'".formatted(helm, chart))).contains("version: " + version());
+        assertThat(shell("'%s' template '%s' | sed -n 's/^ *image: //p'".formatted(helm, chart)))
+                .containsOnly('"' + image + '"');
     }
 
     @Test

@@ -11,11 +11,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
 /**
- * Packs the distribution as a tarball, as a Debian package and as a container image.
+ * Packs the distribution as a tarball, as a Debian package and as a container image, and packs the Helm chart.
  *
  * <p>The Debian package has the distribution in {@code /usr/lib/spirula}, links to its commands in {@code /usr/bin},
  * and the files from {@code src/main/dist/debian}: systemd units, configuration files and maintainer scripts. It has no
@@ -23,6 +24,7 @@ import java.util.Locale;
  */
 final class PackageBuilder {
     private static final String HOME = "usr/lib/spirula";
+    private static final String CHART = "tools/packaging/helm/spirula";
     private static final List<String> COMMANDS_OF_CEPH_COMMON = List.of("ceph", "rados", "radosgw-admin", "rbd");
 
     private final Pom project;
@@ -69,7 +71,7 @@ final class PackageBuilder {
     /** Writes the container image with {@code image.sh}, and returns that script's list of system packages. */
     List<String> image() throws IOException {
         Path list = output.resolve("system-packages");
-        String tag = addresses.get(Address.IMAGE_REPOSITORY).orElse("spirula") + ":" + version;
+        String tag = imageRepository() + ":" + version;
         ObjectNode labels = JsonNodeFactory.instance.objectNode();
         String prefix = "org.opencontainers.image.";
         labels.put(prefix + "title", "Spirula").put(prefix + "version", version);
@@ -81,6 +83,48 @@ final class PackageBuilder {
         List<String> packages = Files.readAllLines(list);
         Files.delete(list);
         return packages;
+    }
+
+    private String imageRepository() {
+        return addresses.get(Address.IMAGE_REPOSITORY).orElse("spirula");
+    }
+
+    /** Writes the archive that {@code helm package} would, with this release's version and the name of its image. */
+    void chart() throws IOException {
+        Path root = Files.createTempDirectory(home.getParent(), "chart");
+        try {
+            Path chart = root.resolve("spirula");
+            run("cp", "--recursive", project.directory().resolve(CHART).toString(), chart.toString());
+            run("cp", home.resolve("LICENSE").toString(), chart.toString());
+            setYamlValue(chart.resolve("Chart.yaml"), "version", version);
+            setYamlValue(chart.resolve("Chart.yaml"), "appVersion", version);
+            setYamlValue(chart.resolve("values.yaml"), "  repository", imageRepository());
+            run(
+                    "tar",
+                    "--create",
+                    "--use-compress-program=gzip -9n",
+                    "--sort=name",
+                    "--owner=root:0",
+                    "--group=root:0",
+                    "--mode=u=rwX,go=rX",
+                    "--mtime=@" + project.timestamp().toEpochSecond(),
+                    "--file=" + output.resolve("spirula-" + version + ".tgz"),
+                    "--directory=" + root,
+                    "spirula");
+        } finally {
+            run("rm", "-rf", root.toString());
+        }
+    }
+
+    /** Replaces the value in the only line that starts with a key, and keeps the file's comments. */
+    private static void setYamlValue(Path file, String key, String value) throws IOException {
+        List<String> lines = new ArrayList<>(Files.readAllLines(file));
+        List<String> found = lines.stream().filter(line -> line.startsWith(key + ": ")).toList();
+        if (found.size() != 1) {
+            throw new IOException(file + " must have one line with the key " + key.strip());
+        }
+        lines.set(lines.indexOf(found.getFirst()), key + ": " + value);
+        Files.write(file, lines);
     }
 
     void debian() throws IOException {

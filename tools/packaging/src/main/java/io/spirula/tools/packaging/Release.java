@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.cyclonedx.model.Component;
 
 /**
- * Writes {@code target/release}: the packages of the {@link Distribution}, the Maven artifacts, the SBOMs and, as the
+ * Writes {@code target/release}: the packages of the {@link Distribution}, the Helm chart, the Maven artifacts, the SBOMs and, as the
  * last file, {@code SHA256SUMS}. The argument is the checkout. The module {@code tools/release} runs this program when
  * all published modules are built.
  */
@@ -41,6 +41,8 @@ public final class Release {
         packages.tarball();
         Progress.report("packing the Debian package");
         packages.debian();
+        Progress.report("packing the Helm chart");
+        packages.chart();
         Progress.report("writing the container image and the SBOMs");
         Sbom sbom = new Sbom(project, addresses);
         sbom.addDistribution(home);
