@@ -124,7 +124,9 @@ of such a pod, because its volumes may hold the cluster.
   {{- end -}}
 {{- end -}}
 {{- if or .Values.metrics.enabled .Values.metrics.serviceMonitor.enabled -}}
-  {{- $_ := merge $derived (dict "mgr/prometheus/always_on" true "exporter_addr" "0.0.0.0" "exporter_http_port" 9283) -}}
+  {{- $_ := set $derived "mgr/prometheus/always_on" true -}}
+  {{- $_ := set $derived "exporter_addr" "0.0.0.0" -}}
+  {{- $_ := set $derived "exporter_http_port" 9283 -}}
 {{- end -}}
 {{- range $section, $options := .Values.config -}}
   {{- range $option, $_ := $options -}}

@@ -77,8 +77,7 @@ public record S3Client(URI endpoint, String accessKey, String secretKey, PooledH
                         HttpRequest.BodyPublishers.ofByteArray(body.backingArray(), body.backingOffset(), body.size()));
         headers.forEach(request::header);
         try {
-            HttpResponse<byte[]> answer =
-                    http.send(request.build(), HttpResponse.BodyHandlers.ofByteArray(), TIMEOUT);
+            HttpResponse<byte[]> answer = http.send(request.build(), HttpResponse.BodyHandlers.ofByteArray(), TIMEOUT);
             if (answer.statusCode() >= 400) {
                 throw new IOException(method + " " + path + " failed with the status " + answer.statusCode());
             }

@@ -56,7 +56,9 @@ class ServerGuideTest {
                 .contains("4 osds", s3.secretKey(), "vm-disk");
         String smokeTest = "spirula smoke-test " + s3.endpoint();
         run(smokeTest).ok();
-        assertThat(run("RGW_SECRET_KEY=wrong " + smokeTest).err()).hasLineCount(1).contains("403");
+        assertThat(run("RGW_SECRET_KEY=wrong " + smokeTest).err())
+                .hasLineCount(1)
+                .contains("403");
         assertThat(run(smokeTest + " --wait 1s --ready http://127.0.0.1:1").err())
                 .hasLineCount(1)
                 .contains("127.0.0.1:1 is not ready");

@@ -119,7 +119,8 @@ final class PackageBuilder {
     /** Replaces the value in the only line that starts with a key, and keeps the file's comments. */
     private static void setYamlValue(Path file, String key, String value) throws IOException {
         List<String> lines = new ArrayList<>(Files.readAllLines(file));
-        List<String> found = lines.stream().filter(line -> line.startsWith(key + ": ")).toList();
+        List<String> found =
+                lines.stream().filter(line -> line.startsWith(key + ": ")).toList();
         if (found.size() != 1) {
             throw new IOException(file + " must have one line with the key " + key.strip());
         }

@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 import org.cyclonedx.model.Component;
 
 /**
- * Writes {@code target/release}: the packages of the {@link Distribution}, the Helm chart, the Maven artifacts, the SBOMs and, as the
- * last file, {@code SHA256SUMS}. The argument is the checkout. The module {@code tools/release} runs this program when
- * all published modules are built.
+ * Writes {@code target/release}: the packages of the {@link Distribution}, the Helm chart, the Maven artifacts, the
+ * SBOMs and, as the last file, {@code SHA256SUMS}. The argument is the checkout. The module {@code tools/release} runs
+ * this program when all published modules are built.
  */
 public final class Release {
     private static final String ADDRESSES = "tools/release/addresses.properties";

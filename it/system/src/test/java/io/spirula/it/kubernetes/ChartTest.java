@@ -1,0 +1,268 @@
+package io.spirula.it.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.spirula.common.config.CephConf;
+import io.spirula.host.daemon.HostMemory;
+import io.spirula.host.plan.Layout;
+import io.spirula.it.support.Tier;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Renders the Helm chart without a cluster, as Argo CD does. */
+@Tag(Tier.CI)
+class ChartTest {
+    private static final Path GUIDE = Path.of("../../docs/operate/kubernetes.md");
+
+    /** The columns are a value, a text that only this value puts into the objects, and the values that it needs. */
+    private static final String EFFECTS = """
+        replicas=2                                | spirula-1.default.svc                |
+        layout=copies=2                           | "layout":"copies=2"                  |
+        disks.count=2                             | /var/lib/ceph/disk1                  |
+        disks.size=3Ti                            | "storage":"3Ti"                      |
+        disks.storageClass=-                      | "storageClassName":""                |
+        image.repository=a:5000/b                 | "image":"a:5000/b:                   |
+        image.tag=next                            | "image":"spirula:next"               |
+        image.digest=sha256:DIGEST                | "image":"spirula@sha256:0            |
+        image.pullPolicy=Never                    | "imagePullPolicy":"Never"            |
+        imagePullSecrets[0].name=a                | "imagePullSecrets":[{"name":"a"}]    |
+        resources.requests.cpu=3                  | "cpu":3                              |
+        resources.limits.memory=1.5G              | "memory":"1.5G"                      |
+        existingSecret=123a                       | "name":"123a","key":"cluster-secret" |
+        ifEmpty=fail                              | --if-empty=fail                      |
+        wrappingKey.existingSecret=a              | wrapping-key/wrapping-key            |
+        wrappingKey.keys={none,b}                 | none,file:/etc/spirula/wrapping-key/b | wrappingKey.existingSecret=a
+        config.osd.osd_max_backfills=2            | [osd]\\nosd_max_backfills = 2         |
+        tls.existingSecret=a                      | ssl_port=7480                        |
+        service.type=NodePort                     | "type":"NodePort"                    |
+        service.port=80                           | "name":"s3","port":80                |
+        service.consolePort=81                    | "name":"console","port":81           |
+        service.annotations.a=b                   | "annotations":{"a":"b"}              |
+        ingress.className=b                       | "ingressClassName":"b"               | ingress.s3.host=a
+        ingress.trustedProxies={10.1.0.0/16}      | 127.0.0.0/8,::1/128,10.1.0.0/16      |
+        ingress.s3.host=a                         | "port":{"name":"s3"}                 |
+        ingress.s3.virtualHostedBuckets=true      | rgw_dns_name = a                     | ingress.s3.host=a
+        ingress.s3.tlsSecret=b                    | "secretName":"b","hosts":["a"]       | ingress.s3.host=a
+        ingress.s3.annotations.a=b                | "annotations":{"a":"b"}              | ingress.s3.host=a
+        ingress.console.host=a                    | "port":{"name":"console"}            |
+        ingress.console.tlsSecret=b               | "secretName":"b","hosts":["a"]       | ingress.console.host=a
+        ingress.console.annotations.a=b           | "annotations":{"a":"b"}              | ingress.console.host=a
+        networkPolicy.enabled=true                | {}}],"ports":[{"port":7480}]         |
+        networkPolicy.s3From=[{"a":1}]            | {"a":1}],"ports":[{"port":7480}]     | networkPolicy.enabled=true
+        networkPolicy.consoleFrom=[{"a":1}]       | {"a":1}],"ports":[{"port":7481}]     | networkPolicy.enabled=true
+        networkPolicy.radosFrom=[{"a":1}]         | {"a":1}],"ports":[{"port":7482,      | networkPolicy.enabled=true
+        networkPolicy.metricsFrom=[{"a":1}]       | {"a":1}],"ports":[{"port":9283}]     | networkPolicy.enabled=true
+        metrics.enabled=true                      | mgr/prometheus/always_on = true      |
+        metrics.serviceMonitor.enabled=true       | mgr/prometheus/always_on = true      |
+        metrics.serviceMonitor.labels.a=b         | "a":"b"            | metrics.serviceMonitor.enabled=true
+        podDisruptionBudget.enabled=true          | "maxUnavailable":1 | podDisruptionBudget.enabled=false
+        antiAffinity=hard                         | "podAntiAffinity":{"required         |
+        affinity.nodeAffinity.a=b                 | "nodeAffinity":{"a":"b"},"podAnti    |
+        nodeSelector.a=b                          | "nodeSelector":{"a":"b"}             |
+        tolerations[0].key=a                      | "tolerations":[{"key":"a"}]          |
+        topologySpreadConstraints[0].maxSkew=1    | "spirula"}},"maxSkew":1              |
+        priorityClassName=a                       | "priorityClassName":"a"              |
+        podAnnotations.a=b                        | "a":"b"                              |
+        podLabels.a=b                             | "a":"b"                              |
+        podSecurityContext.runAsUser=7            | "runAsUser":7                        |
+        extraEnv[0].name=A                        | {"name":"A"}                         |
+        extraVolumes[0].name=a                    | {"name":"a"}                         |
+        extraVolumeMounts[0].name=a               | {"name":"a"}                         |
+        fullnameOverride=store                    | store-0.default.svc                  |
+        """.replace("DIGEST", "0".repeat(64));
+
+    private final Chart chart = new Chart("spirula");
+
+    @Test
+    void theChartPassesHelmsLinter() {
+        chart.lint().ok();
+    }
+
+    @Test
+    void aRenderingWithoutAClusterHasNoKeysAndNeverChanges() {
+        assertThat(chart.render("")).isEqualTo(chart.render("")).doesNotContainKey("Secret/spirula");
+        assertThat(chart.template("").out()).contains("set existingSecret");
+    }
+
+    @Test
+    void everyValueHasItsEffect() throws IOException {
+        List<String[]> rows =
+                EFFECTS.lines().map(row -> row.split(" *\\| *", -1)).toList();
+        Map<String, String> without = new HashMap<>();
+        for (String[] row : rows) {
+            assertThat(without.computeIfAbsent(
+                            row[2], values -> chart.render(values).toString()))
+                    .doesNotContain(row[1]);
+            assertThat(chart.render(row[2] + " " + row[0]).toString()).contains(row[1]);
+        }
+        ObjectNode defaults = defaults();
+        defaults.remove(List.of("allowPause", "csi")); // Other classes test these.
+        defaults.putObject("podSecurityContext");
+        assertThat(leaves("", defaults))
+                .allMatch(name -> rows.stream().anyMatch(row -> row[0].matches(Pattern.quote(name) + "[=.\\[].*")));
+    }
+
+    private static ObjectNode defaults() throws IOException {
+        return (ObjectNode) Chart.parse(Files.readString(Chart.DIRECTORY.resolve("values.yaml")));
+    }
+
+    private static Stream<String> leaves(String prefix, JsonNode values) {
+        return values.propertyStream()
+                .flatMap(value ->
+                        value.getValue().isObject() && !value.getValue().isEmpty()
+                                ? leaves(prefix + value.getKey() + ".", value.getValue())
+                                : Stream.of(prefix + value.getKey()));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        replica=3                                          | replica
+        replicas=-1                                        | replicas
+        disks.sizes=1Gi                                    | sizes
+        disks.size=10GB                                    | size
+        disks.count=0                                      | count
+        image.repository=spirula:1                         | repository
+        resources.limits.memory=1024m                      | memory
+        resources.limits.memory=null                       | memory
+        antiAffinity=yes                                   | antiAffinity
+        config.globl.a=b                                   | globl
+        layout=4+2 replicas=5 disks.count=2                | needs at least 6 replicas
+        layout=2+2 disks.count=3                           | needs at least 4 replicas
+        layout=2+2 replicas=3 disks.count=4                | needs at least 4 replicas
+        ingress.s3.tlsSecret=a                             | need ingress.s3.host
+        ingress.className=a                                | needs ingress.s3.host
+        ingress.s3.host=a ingress.console.host=a           | must differ
+        service.port=7481                                  | must differ
+        networkPolicy.radosFrom=[{}]                       | need networkPolicy.enabled
+        metrics.serviceMonitor.labels.a=b                  | needs metrics.serviceMonitor.enabled
+        wrappingKey.keys={a}                               | needs wrappingKey.existingSecret
+        podLabels={"app.kubernetes.io/name":"a"}           | selects the pods
+        metrics.enabled=true config.osd.exporter-addr=a    | is also set by
+        """)
+    void aWrongValueIsRefusedWithOneLine(String values, String reason) {
+        assertThat(chart.refusal(values)).contains(reason);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"copies=1", "copies=4", "1+2", "2+1", "2+2", "3+3", "4+3", "16+3", "17+2", "4+4", "x"})
+    void theChartAcceptsTheLayoutsThatTheServerDoes(String layout) {
+        String values = "replicas=20 layout=" + layout;
+        if (catchThrowable(() -> Layout.parse(layout)) == null) {
+            chart.template(values).ok();
+        } else {
+            assertThat(chart.refusal(values)).contains("is no layout");
+        }
+    }
+
+    @Test
+    void aSinglePodMayHaveAnErasureCodeOnItsOwnDisks() {
+        chart.template("layout=2+2 disks.count=4").ok();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 7})
+    void theChartAsksForTheMemoryThatTheServerDoes(int disks) {
+        Throwable refusal = catchThrowable(() -> new HostMemory(0, disks).requireEnough());
+        long neededMiB = Long.parseLong(String.valueOf(refusal.getMessage()).replaceAll(".*needs (\\d+) MiB.*", "$1"));
+        String values = "disks.count=" + disks + " resources.limits.memory=";
+        chart.template(values + (neededMiB << 20)).ok();
+        assertThat(chart.refusal(values + ((neededMiB << 10) - 1) + "Ki")).contains(neededMiB + "Mi");
+    }
+
+    @Test
+    void neitherGrowingNorAnotherLayoutRestartsAPod() {
+        assertThat(statefulSet("replicas=4 layout=2+2").at("/spec/template"))
+                .isEqualTo(statefulSet("").at("/spec/template"));
+    }
+
+    @Test
+    void changedOptionsRestartThePods() {
+        assertThat(statefulSet("config.osd.osd_max_backfills=2").at("/spec/template"))
+                .isNotEqualTo(statefulSet("").at("/spec/template"));
+    }
+
+    @Test
+    void noImmutableFieldHasTheVersion() {
+        ObjectNode set = statefulSet("podLabels.a=b");
+        String version =
+                set.at("/metadata/labels").get("app.kubernetes.io/version").asText();
+        assertThat(set.at("/spec/selector").toString() + set.at("/spec/volumeClaimTemplates"))
+                .contains("disk0")
+                .doesNotContain(version, "\"a\"");
+    }
+
+    private ObjectNode statefulSet(String values) {
+        return Objects.requireNonNull(chart.render(values).get("StatefulSet/spirula"));
+    }
+
+    @Test
+    void onlyTheServersAreBehindTheServicesAndInTheBudget() {
+        Map<String, ObjectNode> objects = chart.render("");
+        assertThat(objects)
+                .hasEntrySatisfying(
+                        "Pod/spirula-test",
+                        test -> assertThat(test.at("/metadata/labels"))
+                                .noneMatch(label -> label.asText().equals("server")));
+        assertThat(objects.values().stream()
+                        .filter(object -> object.path("spec").has("selector")))
+                .hasSize(5)
+                .allMatch(object -> object.at("/spec/selector").toString().contains("component\":\"server"));
+    }
+
+    @Test
+    void optionsReachTheDaemonsAsTheyWereGiven(@TempDir Path temp) throws IOException {
+        Map<String, ObjectNode> objects =
+                chart.render("config={\"client.rgw\":{\"a\":10000000,\"b\":\"x#y;z\\\\w\",\"c\":false,\"d\":0.5}}");
+        String text = Objects.requireNonNull(objects.get("ConfigMap/spirula"))
+                .at("/data/ceph.conf")
+                .asText();
+        assertThat(CephConf.load(Files.writeString(temp.resolve("conf"), text)).section("client.rgw"))
+                .isEqualTo(Map.of("a", "10000000", "b", "x#y;z\\w", "c", "false", "d", "0.5"));
+    }
+
+    @Test
+    void theNamesOfAllReleasesAreValidAndDistinct() {
+        String longest = "a".repeat(52);
+        List<String> names = Stream.of(
+                        "spirula", "spirula-0", "spirula-headless", "1.x", "1-x", longest + 1, longest + 2)
+                .flatMap(release -> new Chart(release).render("replicas=11").keySet().stream())
+                .toList();
+        assertThat(names)
+                .doesNotHaveDuplicates()
+                .allMatch(name -> name.matches("\\w+/[a-z]([-a-z0-9]{0,61}[a-z0-9])?"))
+                .filteredOn(name -> name.startsWith("StatefulSet/"))
+                .as("the label of a revision has 11 more characters")
+                .allMatch(name -> name.matches("\\w+/.{1,52}"));
+    }
+
+    @Test
+    void theGuideNamesEveryValueAndItsExamplesRender(@TempDir Path temp) throws IOException {
+        String guide = Files.readString(GUIDE);
+        String table = guide.substring(guide.indexOf("## Values"));
+        assertThat(defaults().propertyStream().map(Map.Entry::getKey)).allMatch(name -> table.contains("`" + name));
+        List<String> examples = Pattern.compile("(?s)```yaml\n(.*?)```")
+                .matcher(guide)
+                .results()
+                .map(block -> block.group(1))
+                .toList();
+        Path values = Files.writeString(temp.resolve("values.yaml"), String.join("", examples));
+        assertThat(new Chart("spirula", "--values=" + values).render(""))
+                .containsKeys("Ingress/spirula-s3", "ServiceMonitor/spirula", "NetworkPolicy/spirula");
+    }
+}
