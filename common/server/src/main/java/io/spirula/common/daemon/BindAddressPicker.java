@@ -41,6 +41,10 @@ public final class BindAddressPicker {
      * @throws ConfigException if this host has no address in a configured network, or the options ask for dual stack
      */
     public static Config choose(Config config, List<EntityAddrs> monitors) {
+        IpFamilies families = IpFamilies.of(config);
+        if (!isWildcard(families.checked(PUBLIC_ADDR)) && !isWildcard(families.checked(CLUSTER_ADDR))) {
+            return config;
+        }
         HostAddresses host = HostAddresses.read();
         List<InetAddress> routed = monitors.stream()
                 .map(monitor -> monitor.front().ip())
@@ -154,10 +158,9 @@ public final class BindAddressPicker {
      * for unknown addresses. Ceph: pick_iface.
      */
     public static String interfaceOf(String address) {
-        String bare = withoutPort(address).replaceAll("[\\[\\]]", "");
+        InetAddress ip = ipOf(address);
         try {
-            NetworkInterface found =
-                    bare.isEmpty() ? null : NetworkInterface.getByInetAddress(InetAddress.getByName(bare));
+            NetworkInterface found = ip == null ? null : NetworkInterface.getByInetAddress(ip);
             return found == null || found.isLoopback() ? "" : found.getName();
         } catch (IOException e) {
             return "";
