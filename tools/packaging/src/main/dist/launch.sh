@@ -67,6 +67,8 @@ case $kind in
       ceph-*) options="$options -Dio.netty.allocator.maxOrder=7" ;;
       spirula-server) options="$options -Dio.netty.allocator.numDirectArenas=$((($(nproc) + 1) / 2))" ;;
     esac
+    # Daemons follow the monitors' DNS names. By default, the JVM keeps an address for 30 s.
+    options="$options -Dsun.net.inetaddr.ttl=2"
     export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}" # Each arena keeps memory that RocksDB has freed.
     # The heap has at most 2 GiB, and less under a lower memory limit, such as a container's. A daemon's buffers and queues
     # follow its heap. Each share gives 2 GiB with the MemoryMax of the daemon's unit. -Xmx overrides both options.

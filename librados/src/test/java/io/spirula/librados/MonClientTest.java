@@ -62,6 +62,7 @@ class MonClientTest {
 
     private final FakeReactor reactor = new FakeReactor();
     private final FakeMessenger messenger = new FakeMessenger(reactor);
+    private final List<EntityAddrs> inDns = new ArrayList<>();
     private final List<String> events = new ArrayList<>();
     private final CephxClientAuthenticator auth = auth(AuthSettings.none(EntityType.CLIENT));
     private final MonClient client = client(auth);
@@ -85,8 +86,9 @@ class MonClientTest {
     }
 
     private MonClient client(CephxClientAuthenticator by, List<MonInfo> monitors) {
+        MonClientSettings usual = MonClientSettings.DEFAULTS;
         return new MonClient(
-                MonClientSettings.DEFAULTS,
+                new MonClientSettings("", usual.parallelHunt(), usual.huntInterval(), usual.huntIntervalMax(), usual.pingInterval(), usual.pingTimeout(), () -> List.copyOf(inDns)),
                 monitors,
                 reactor,
                 new SplittableRandom(2),
@@ -124,6 +126,18 @@ class MonClientTest {
 
     private static Map<String, MonSubscribe.Item> subscribed(FakeConnection monitor) {
         return monitor.last(MonSubscribe.class).what();
+    }
+
+    @Test
+    void theNamesAreLookedUpAgainIfNoKnownMonitorAnswers() {
+        inDns.add(monitor(9));
+        client.start();
+        assertThat(messenger.openTo(monitor(9))).isEmpty();
+
+        reactor.advance(MonClientSettings.DEFAULTS.huntInterval());
+        client.connected(messenger.openTo(monitor(9)).getFirst());
+
+        assertThat(client.hasSession()).isTrue();
     }
 
     @Test

@@ -18,6 +18,13 @@ public final class MonHostParser {
     public static final int LEGACY_PORT = 6789;
     private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(30);
 
+    /**
+     * The monitors of a {@code mon_host} value whose addresses are known now.
+     *
+     * @param failures the error for each name without an address
+     */
+    public record Resolved(List<EntityAddrs> monitors, List<ConfigException> failures) {}
+
     private MonHostParser() {}
 
     /**
@@ -42,6 +49,45 @@ public final class MonHostParser {
      */
     public static List<EntityAddrs> all(String text, DnsNameService names) {
         return entries(text, names).stream().flatMap(List::stream).distinct().toList();
+    }
+
+    /**
+     * Returns the monitors like {@link #all}, but leaves out the names without an address. The name of a container has
+     * none while the container is down.
+     *
+     * @throws ConfigException if the text is malformed
+     */
+    public static Resolved resolvable(String text, DnsNameService names) {
+        List<ConfigException> failures = new ArrayList<>();
+        List<EntityAddrs> monitors = all(text, new DnsNameService() {
+            @Override
+            public List<InetAddress> addresses(String host) {
+                try {
+                    return names.addresses(host);
+                } catch (ConfigException e) {
+                    if (IpLiteralOnlyNameService.isLiteral(host)) {
+                        throw e;
+                    }
+                    failures.add(e);
+                    return List.of();
+                }
+            }
+
+            @Override
+            public List<SrvRecord> services(String name) {
+                return names.services(name);
+            }
+        });
+        return new Resolved(monitors, List.copyOf(failures));
+    }
+
+    /** Returns whether a list of addresses is well-formed and has a host name. Never asks the DNS. */
+    public static boolean hasNames(String text) {
+        try {
+            return !resolvable(text, new IpLiteralOnlyNameService()).failures().isEmpty();
+        } catch (ConfigException e) {
+            return false; // The code that needs the addresses reports the error.
+        }
     }
 
     /** Returns a monitor's msgr2 addresses, possibly none. */

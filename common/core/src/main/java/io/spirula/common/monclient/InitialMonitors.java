@@ -27,14 +27,30 @@ public final class InitialMonitors {
     private InitialMonitors() {}
 
     /**
-     * Returns the initial monitors, at least one. Blocks during DNS lookups.
+     * Returns the initial monitors, at least one. Leaves out the names in {@code mon_host} that have no address. Blocks during DNS lookups.
      *
      * @throws ConfigException if no monitor is configured; the message has a hint for the user
      */
     public static List<MonInfo> find(Config config, DnsNameService names) {
+        return find(config, names, false);
+    }
+
+    /**
+     * Returns the initial monitors like {@link #find}, but leaves out none.
+     *
+     * @throws ConfigException if no monitor is configured, or a name has no address
+     */
+    public static List<MonInfo> findAll(Config config, DnsNameService names) {
+        return find(config, names, true);
+    }
+
+    private static List<MonInfo> find(Config config, DnsNameService names, boolean needsAll) {
         String hosts = config.get(MON_HOST);
-        List<MonInfo> found =
-                hosts.isBlank() ? sections(config.file(), names) : MonInfo.unnamed(MonHostParser.all(hosts, names));
+        MonHostParser.Resolved resolved = MonHostParser.resolvable(hosts, names);
+        if (!resolved.failures().isEmpty() && (needsAll || resolved.monitors().isEmpty())) {
+            throw resolved.failures().getFirst();
+        }
+        List<MonInfo> found = hosts.isBlank() ? sections(config.file(), names) : MonInfo.unnamed(resolved.monitors());
         found = found.isEmpty() && hosts.isBlank() ? services(config, names) : found;
         if (found.isEmpty()) {
             throw new ConfigException("mon_host = '" + hosts + "' names no monitor");

@@ -80,6 +80,9 @@ public final class MonClient implements ClusterLogClient.MonChannel {
     private final MonClientListener listener;
 
     private List<MonInfo> monitors;
+    /** The addresses that the names in {@code mon_host} have now, while the known monitors do not answer. */
+    private List<EntityAddrs> lookedUp = List.of();
+
     private @Nullable MonMap monMap;
     private State state = new State.Idle();
     private final MonHuntOrder order;
@@ -468,9 +471,15 @@ public final class MonClient implements ClusterLogClient.MonChannel {
         sessionWaiters.failAll(hopeless);
     }
 
-    /** Returns the monitors that support msgr2. */
+    /** Returns the monitors that support msgr2: the known ones, and those that have been looked up. */
     private List<MonInfo> reachable() {
-        return monitors.stream().filter(m -> m.addrs().msgr2() != null).toList();
+        List<MonInfo> all = new ArrayList<>(monitors);
+        for (EntityAddrs addrs : lookedUp) {
+            if (all.stream().noneMatch(m -> m.addrs().list().contains(addrs.msgr2()))) {
+                all.add(MonInfo.unnamed(all.size(), addrs));
+            }
+        }
+        return all.stream().filter(m -> m.addrs().msgr2() != null).toList();
     }
 
     private static List<EntityAddrs> addresses(List<MonInfo> monitors) {
@@ -504,6 +513,7 @@ public final class MonClient implements ClusterLogClient.MonChannel {
             before.tried.forEach(Connection::close);
         }
         findings.nextRound();
+        lookedUp = round > 0 ? settings.lookup().get() : List.of();
         List<MonInfo> candidates = order.next(reachable(), settings.parallelHunt());
         List<Connection> tried = new ArrayList<>();
         Duration roundTimeout = new RetryBackoff(settings.huntInterval(), settings.huntIntervalMax(), 1.5).delay(round);

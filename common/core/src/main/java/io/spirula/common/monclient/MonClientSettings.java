@@ -1,5 +1,8 @@
 package io.spirula.common.monclient;
 
+import java.util.function.Supplier;
+import io.spirula.common.types.EntityAddrs;
+import static io.spirula.common.config.ClientConf.MON_HOST;
 import static io.spirula.common.config.ClientConf.MON_CLIENT_HUNT_INTERVAL;
 import static io.spirula.common.config.ClientConf.MON_CLIENT_HUNT_PARALLEL;
 import static io.spirula.common.config.ClientConf.MON_CLIENT_PING_INTERVAL;
@@ -19,6 +22,7 @@ import java.util.List;
  * @param huntIntervalMax the longest duration of a round
  * @param pingInterval the time between keepalives (mon_client_ping_interval)
  * @param pingTimeout the time without an answer after which the session is lost (mon_client_ping_timeout)
+ * @param lookup returns further addresses to try if the known monitors do not answer, without blocking
  */
 public record MonClientSettings(
         String hostname,
@@ -26,9 +30,10 @@ public record MonClientSettings(
         Duration huntInterval,
         Duration huntIntervalMax,
         Duration pingInterval,
-        Duration pingTimeout) {
+        Duration pingTimeout,
+        Supplier<List<EntityAddrs>> lookup) {
     public static final MonClientSettings DEFAULTS = new MonClientSettings(
-            "", 3, Duration.ofSeconds(3), Duration.ofSeconds(30), Duration.ofSeconds(10), Duration.ofSeconds(30));
+            "", 3, Duration.ofSeconds(3), Duration.ofSeconds(30), Duration.ofSeconds(10), Duration.ofSeconds(30), new MonHostLookup(""));
 
     public static MonClientSettings of(Config config) {
         Duration hunt = config.get(MON_CLIENT_HUNT_INTERVAL);
@@ -41,13 +46,14 @@ public record MonClientSettings(
                         // command.
                         10 * hunt.toMillis()),
                 config.get(MON_CLIENT_PING_INTERVAL),
-                config.get(MON_CLIENT_PING_TIMEOUT));
+                config.get(MON_CLIENT_PING_TIMEOUT),
+ new MonHostLookup(config.get(MON_HOST)));
     }
 
     /** Returns these settings with a ping timeout of at most {@code limit}, and at least four pings in that time. */
     public MonClientSettings withPingTimeoutAtMost(Duration limit) {
         Duration interval = Collections.min(List.of(pingInterval, limit.dividedBy(4)));
         Duration timeout = Collections.min(List.of(pingTimeout, limit));
-        return new MonClientSettings(hostname, parallelHunt, huntInterval, huntIntervalMax, interval, timeout);
+        return new MonClientSettings(hostname, parallelHunt, huntInterval, huntIntervalMax, interval, timeout, lookup);
     }
 }
