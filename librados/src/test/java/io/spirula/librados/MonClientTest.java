@@ -88,7 +88,14 @@ class MonClientTest {
     private MonClient client(CephxClientAuthenticator by, List<MonInfo> monitors) {
         MonClientSettings usual = MonClientSettings.DEFAULTS;
         return new MonClient(
-                new MonClientSettings("", usual.parallelHunt(), usual.huntInterval(), usual.huntIntervalMax(), usual.pingInterval(), usual.pingTimeout(), () -> List.copyOf(inDns)),
+                new MonClientSettings(
+                        "",
+                        usual.parallelHunt(),
+                        usual.huntInterval(),
+                        usual.huntIntervalMax(),
+                        usual.pingInterval(),
+                        usual.pingTimeout(),
+                        () -> List.copyOf(inDns)),
                 monitors,
                 reactor,
                 new SplittableRandom(2),

@@ -10,9 +10,11 @@ import io.spirula.mon.log.LogService;
 import io.spirula.mon.quorum.MonState;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -31,9 +33,17 @@ import org.jspecify.annotations.Nullable;
  * must be elected within bounded time. Finally all faults end, and every monitor must have all acknowledged writes.
  */
 public final class MonitorWorkload {
-    /** The numbers of monitors, clients and injected faults in a monitor simulation. */
-    public record Settings(int monitors, int clients, int faults) {
+    /**
+     * The numbers of monitors, clients and injected faults in a monitor simulation.
+     *
+     * @param moves how many of the faults also give some or all monitors other addresses
+     */
+    public record Settings(int monitors, int clients, int faults, int moves) {
         public static final Settings DEFAULT = new Settings(3, 3, 12);
+
+        public Settings(int monitors, int clients, int faults) {
+            this(monitors, clients, faults, 0);
+        }
     }
 
     /** The trace hash, the counts and the printed summary line of a finished monitor simulation. */
@@ -64,7 +74,8 @@ public final class MonitorWorkload {
     private final SimNetwork network;
     private final List<SimMonitor> monitors;
     private final List<ConfigKeyClient> clients = new ArrayList<>();
-    private final CompletableFuture<Rados> administrator;
+    private final SimHost administratorHost;
+    private CompletableFuture<Rados> administrator;
     private boolean administering;
     private final MonitorInvariants invariants;
     private boolean stopping;
@@ -87,7 +98,8 @@ public final class MonitorWorkload {
         for (int i = 0; i < settings.clients; i++) {
             clients.add(new ConfigKeyClient(i));
         }
-        administrator = cluster.connect(new SimHost(simulation, "client.administrator"));
+        administratorHost = new SimHost(simulation, "client.administrator");
+        administrator = cluster.connect(administratorHost);
     }
 
     private <T> T oneOf(List<T> choices) {
@@ -122,11 +134,20 @@ public final class MonitorWorkload {
         elect(oneOf(STRATEGIES));
         await("the election strategy is set", () -> !administering);
         clients.forEach(ConfigKeyClient::think);
-        if (random.nextBoolean()) {
-            rebuild();
+        MonitorMoves moves = settings.moves > 0 ? new MonitorMoves(cluster, simulation.newRandom()) : null;
+        if (moves != null) {
+            await("all monitors follow their names", this::hasFullQuorum);
         }
+        if (random.nextBoolean()) {
+            rebuild(moves);
+        }
+        int movesLeft = settings.moves;
         for (int i = 0; i < settings.faults; i++) {
             fault();
+            if (moves != null && random.nextInt(settings.faults - i) < movesLeft) {
+                movesLeft--;
+                move(moves);
+            }
             advance(Duration.ofMillis(random.nextInt(3) == 0 ? random.nextInt(300) : random.nextInt(15_000)));
         }
         if (random.nextBoolean()) {
@@ -137,6 +158,9 @@ public final class MonitorWorkload {
         await(
                 "all requests are answered and all monitors are in the quorum",
                 () -> hasFullQuorum() && !administering && clients.stream().noneMatch(c -> c.busy));
+        if (moves != null) {
+            await("the monitor map has the new addresses", moves::areCommitted);
+        }
         await("all monitors have the same versions", invariants::allHaveTheSame);
         for (ConfigKeyClient client : clients) {
             client.acknowledged.forEach(key -> invariants.requireKey("config-key", key));
@@ -344,6 +368,31 @@ public final class MonitorWorkload {
         }
     }
 
+    /** Moves any number of monitors. Some start at once, and others so late that they must copy a store. */
+    private void move(MonitorMoves moves) {
+        List<SimMonitor> movers = new ArrayList<>(monitors);
+        Collections.shuffle(movers, Random.from(random));
+        movers = movers.subList(0, random.nextInt(movers.size()) + 1);
+        movers.forEach(this::crash);
+        moves.move(movers);
+        movers.stream().filter(_ -> random.nextBoolean()).forEach(SimMonitor::restart);
+        // The clients have no DNS, so they start again with the new addresses.
+        administrator = reconnect(administratorHost, moves);
+        administering = false;
+        for (ConfigKeyClient client : clients) {
+            client.rados = reconnect(client.host, moves);
+            client.busy = false;
+            client.think();
+        }
+    }
+
+    private CompletableFuture<Rados> reconnect(SimHost host, MonitorMoves moves) {
+        host.crash();
+        host.restart();
+        String monHost = moves.addresses().stream().map(Object::toString).collect(Collectors.joining(","));
+        return cluster.clientWithoutTimeouts(host).monHost(monHost).connectAsync();
+    }
+
     private void cutOneLinkIn(int links) {
         for (SimMonitor a : monitors) {
             for (SimMonitor b : monitors) {
@@ -358,13 +407,16 @@ public final class MonitorWorkload {
      * Replaces one monitor's disk while the others are healthy, and crashes it while it syncs its store from them.
      * Other monitors do not crash meanwhile, because a quorum would not survive both faults.
      */
-    private void rebuild() {
+    private void rebuild(@Nullable MonitorMoves moves) {
         advance(Duration.ofMillis(random.nextInt(30_000)));
         SimMonitor victim = oneOf(monitors);
         crashes++;
         victim.crash();
         victim.replaceDisk();
         invariants.forget(victim);
+        if (moves != null) {
+            moves.move(List.of(victim));
+        }
         for (int i = random.nextInt(4); i > 0; i--) {
             victim.afterWrites(random.nextInt(1, 10), () -> {
                 crashes++;
@@ -403,7 +455,7 @@ public final class MonitorWorkload {
     private final class ConfigKeyClient {
         private final int id;
         private final SimHost host;
-        private final CompletableFuture<Rados> rados;
+        private CompletableFuture<Rados> rados;
         private final List<String> acknowledged = new ArrayList<>();
         private boolean busy;
         private String now = "";

@@ -9,6 +9,7 @@ import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.mgr.daemon.MgrDaemon;
 import io.spirula.mgr.daemon.ModuleClientFactories;
+import io.spirula.mon.daemon.FollowedAddresses;
 import io.spirula.mon.daemon.MonDaemon;
 import io.spirula.mon.quorum.QuorumStatus;
 import io.spirula.mon.store.EncryptedStore;
@@ -45,6 +46,7 @@ public final class SimMonitor {
     private MonDaemon daemon;
     private @Nullable MgrDaemon manager;
     private @Nullable Config managerConfig;
+    private @Nullable FollowedAddresses followed;
     private Runnable afterWrite = () -> {};
     private boolean toleratesManagerFailures;
 
@@ -111,7 +113,7 @@ public final class SimMonitor {
                 blueprint.config(new EntityName(EntityType.MON, name())),
                 Map.of("hostname", host.name()),
                 this::createManager);
-        MonDaemon started = new MonDaemon(name(), env);
+        MonDaemon started = new MonDaemon(name(), env, followed);
         host.execute(started::start);
         return started;
     }
@@ -148,6 +150,11 @@ public final class SimMonitor {
                 oldest.durable.run();
             }
         });
+    }
+
+    /** Sets the addresses that the monitor follows from its next start on. */
+    void follow(FollowedAddresses addresses) {
+        followed = addresses;
     }
 
     public SimDiskTiming disk() {

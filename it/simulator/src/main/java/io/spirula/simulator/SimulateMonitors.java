@@ -5,9 +5,9 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The program that simulates monitors: {@code SimulateMonitors [--seed N] [--runs K] [--jobs J] [--keep-going]
- * [--monitors N] [--clients N] [--faults N]} runs K seeds from N on, each with its own schedule. It ends with exit code
- * 1 at the first failure (or continues), and prints the command that repeats it. At the end it prints the number of
- * explored schedules.
+ * [--monitors N] [--clients N] [--faults N] [--moves N]} runs K seeds from N on, each with its own schedule. It ends
+ * with exit code 1 at the first failure (or continues), and prints the command that repeats it. At the end it prints
+ * the number of explored schedules.
  */
 public final class SimulateMonitors {
     private SimulateMonitors() {}
@@ -23,7 +23,8 @@ public final class SimulateMonitors {
         var all = new MonitorWorkload.Settings(
                 seeds.take("--monitors", usual.monitors()),
                 seeds.take("--clients", usual.clients()),
-                seeds.take("--faults", usual.faults()));
+                seeds.take("--faults", usual.faults()),
+                seeds.take("--moves", usual.moves()));
         seeds.refuseOthers();
         AtomicLong events = new AtomicLong();
         SeedRunner.Result result = seeds.run(
@@ -42,6 +43,6 @@ public final class SimulateMonitors {
     /** Returns the command that runs a seed again. */
     public static String replay(long seed, MonitorWorkload.Settings s) {
         return "replay: it/simulator/simulate monitors --seed " + seed + " --monitors " + s.monitors() + " --clients "
-                + s.clients() + " --faults " + s.faults();
+                + s.clients() + " --faults " + s.faults() + " --moves " + s.moves();
     }
 }

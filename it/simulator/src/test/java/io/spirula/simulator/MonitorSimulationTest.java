@@ -8,6 +8,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -34,6 +35,18 @@ class MonitorSimulationTest {
     @MethodSource("seeds")
     void fiveMonitorsKeepAcknowledgedWrites(long seed) {
         run(seed, new MonitorWorkload.Settings(5, 3, 8));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "2, 2", "3, 3", "3, 4", "3, 5", "5, 6", "5, 7"})
+    void monitorsFollowTheirNamesToNewAddresses(int monitors, long seed) {
+        run(seed, new MonitorWorkload.Settings(monitors, 3, 12, 4));
+    }
+
+    /** A time check from an address that was not in the monitor map ended the monitor. */
+    @Test
+    void aMessageFromAnUnknownAddressIsNotAnswered() {
+        run(95, new MonitorWorkload.Settings(3, 3, 12, 4));
     }
 
     /** Two monitors won the same epoch, because one message was wrongly counted as a vote. */

@@ -8,6 +8,7 @@ import static io.spirula.common.config.MonConf.MON_ADDR;
 
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
+import io.spirula.common.config.DnsNameService;
 import io.spirula.common.config.IpLiteralOnlyNameService;
 import io.spirula.common.config.MonHostParser;
 import io.spirula.common.config.Setting;
@@ -38,16 +39,22 @@ record LocalMonAddresses(EntityAddrs announced, EntityAddr listening) {
      * Returns the addresses of a monitor. The monitor map has priority, because clients use its addresses. The
      * configuration applies only if the map has none.
      *
+     * @param followed the addresses of a monitor that follows its DNS name, which override both; otherwise empty
      * @throws StoreFailure if neither has an address
      */
-    static LocalMonAddresses of(String name, MonMap map, Config config) {
+    static LocalMonAddresses of(String name, MonMap map, Config config, EntityAddrs followed) {
         MonInfo mapped = map.monitors().get(name);
         EntityAddrs announced;
-        if (mapped != null && mapped.isPlaced()) {
+        if (!followed.isEmpty()) {
+            announced = followed;
+            if (mapped != null && mapped.isPlaced() && map.rank(followed) != map.rank(name)) {
+                LOG.info("mon.{} has moved from {} to {}", name, mapped.addrs(), followed);
+            }
+        } else if (mapped != null && mapped.isPlaced()) {
             announced = mapped.addrs();
             warnOfOthers(name, announced, map.epoch() == 0, config);
         } else {
-            announced = configured(config);
+            announced = configured(config, new IpLiteralOnlyNameService());
             if (announced.isEmpty() && mapped != null) {
                 throw new StoreFailure("the monitor map has no address for monitor '" + name
                         + "' yet: say where it listens (--public-addr)");
@@ -58,20 +65,11 @@ record LocalMonAddresses(EntityAddrs announced, EntityAddr listening) {
             }
             LOG.info("mon.{} has no address in the monitor map and will ask to be added with {}", name, announced);
         }
-        return at(name, announced, config);
-    }
-
-    /**
-     * Returns the addresses of a monitor that announces the given ones.
-     *
-     * @throws StoreFailure if none of them speaks msgr2
-     */
-    static LocalMonAddresses at(String name, EntityAddrs announced, Config config) {
         EntityAddr msgr2 = announced.msgr2();
         if (msgr2 == null) {
             throw new StoreFailure("monitor '" + name + "' has no address that speaks msgr2: " + announced);
         }
-        EntityAddrs bind = configured(config, PUBLIC_BIND_ADDR);
+        EntityAddrs bind = bound(config);
         return new LocalMonAddresses(announced, bind.isEmpty() ? msgr2 : bind.front());
     }
 
@@ -80,21 +78,40 @@ record LocalMonAddresses(EntityAddrs announced, EntityAddr listening) {
      *
      * @throws ConfigException if they are invalid
      */
-    static EntityAddrs configured(Config config) {
+    static EntityAddrs configured(Config config, DnsNameService names) {
         return OPTIONS.stream()
-                .map(option -> configured(config, option))
+                .map(option -> configured(config, option, names))
                 .filter(addrs -> !addrs.isEmpty())
                 .findFirst()
                 .orElse(EntityAddrs.NONE);
     }
 
-    private static EntityAddrs configured(Config config, Setting<String> option) {
+    /** Returns whether the configuration gives this monitor's address as a host name. */
+    static boolean isNamed(Config config) {
+        return OPTIONS.stream()
+                .map(config::get)
+                .filter(text -> !isUnset(text))
+                .findFirst()
+                .filter(MonHostParser::hasNames)
+                .isPresent();
+    }
+
+    /** Returns the address in {@code public_bind_addr}, possibly none. */
+    static EntityAddrs bound(Config config) {
+        return configured(config, PUBLIC_BIND_ADDR, new IpLiteralOnlyNameService());
+    }
+
+    private static boolean isUnset(String text) {
+        return text.isBlank() || text.equals("-") || text.equals("[]");
+    }
+
+    private static EntityAddrs configured(Config config, Setting<String> option, DnsNameService names) {
         String text = config.get(option);
-        if (text.isBlank() || text.equals("-") || text.equals("[]")) {
+        if (isUnset(text)) {
             return EntityAddrs.NONE;
         }
         try {
-            for (EntityAddrs addrs : MonHostParser.all(text, new IpLiteralOnlyNameService())) {
+            for (EntityAddrs addrs : MonHostParser.all(text, names)) {
                 EntityAddrs msgr2 = MonHostParser.onlyMsgr2(MonHostParser.withUsualPort(addrs));
                 if (!msgr2.isEmpty()) {
                     return msgr2;
@@ -115,7 +132,7 @@ record LocalMonAddresses(EntityAddrs announced, EntityAddr listening) {
     private static void warnOfOthers(String name, EntityAddrs mapped, boolean isNew, Config config) {
         String hosts = config.get(MON_HOST);
         try {
-            EntityAddrs configured = configured(config);
+            EntityAddrs configured = configured(config, new IpLiteralOnlyNameService());
             if (!configured.isEmpty() && !isAmong(mapped, configured)) {
                 warn(name, mapped, "this monitor's address is " + configured + " in the configuration");
             } else if (!isNew

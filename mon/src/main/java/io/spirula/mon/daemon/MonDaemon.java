@@ -118,6 +118,7 @@ import java.util.SortedSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -220,17 +221,17 @@ public final class MonDaemon {
         timer = new SingleTaskTimer(reactor);
         MonMap stored = MkfsStoreData.map(store);
         Keyring initialKeyring = MkfsStoreData.keyring(store);
-        addresses = followed == null
-                ? LocalMonAddresses.of(name, stored, config)
-                : LocalMonAddresses.at(name, followed.own(), config);
+        boolean followsOwn = followed != null && !followed.own().isEmpty();
+        addresses = LocalMonAddresses.of(name, stored, config, followed == null ? EntityAddrs.NONE : followed.own());
         EntityAddrs addrs = addresses.announced();
+        UnaryOperator<MonMap> withOwnAddrs = map -> followsOwn ? map.withMoved(name, addrs) : map;
         MonMap initialMap =
                 stored.epoch() == 0 ? SeedMonMap.expecting(stored, firstMembers(config), name, addrs) : stored;
         Uuid fsid = initialMap.fsid();
         sessions = new MonSessionMap();
         EntityName self = new EntityName(EntityType.MON, name);
 
-        monmap = new MonmapService(store, reactor, sessions, initialMap);
+        monmap = new MonmapService(store, reactor, sessions, initialMap, withOwnAddrs);
         var trimLimits = new OsdmapService.TrimLimits(this::minLastEpochClean, () -> config.get(MON_MIN_OSDMAP_EPOCHS));
         osdmap = new OsdmapService(
                 store, reactor, fsid, sessions, () -> InitialMaps.osdMap(fsid, config, clock), trimLimits);
@@ -292,6 +293,9 @@ public final class MonDaemon {
                 .map(MonInfo::addrs)
                 .filter(a -> initialMap.rank(a) < 0)
                 .toList());
+        if (followed != null) {
+            membership.followMoves(followed.others());
+        }
         timeCheck = new TimeCheck(reactor, reach::send, () -> config.get(MON_CLOCK_DRIFT_ALLOWED));
         paxos.listen(proposals, membership::bootstrap);
         Supplier<QuorumStatus> quorum = membership::status;
@@ -458,7 +462,8 @@ public final class MonDaemon {
             throw new UncheckedIOException(
                     e.getMessage() + ": the monitor map has mon." + name
                             + " there, and this host is elsewhere: if it has"
-                            + " moved, change the map (--extract-monmap, monmaptool, --inject-monmap)",
+                            + " moved, change the map (--extract-monmap, monmaptool, --inject-monmap),"
+                            + " or list the monitors by DNS names in mon_host",
                     e.getCause());
         }
         boolean anywhere = at.withPort(0).isBlank();
@@ -698,6 +703,7 @@ public final class MonDaemon {
         }
         timer.set(untilTick(), this::tick);
         monitor.tick();
+        membership.tick();
         manager.tick();
         checkDisk();
         long lease = PaxosSettings.of(env.config()).lease().toNanos();

@@ -1,5 +1,6 @@
 package io.spirula.mon.daemon;
 
+import static io.spirula.common.config.ClientConf.MON_HOST;
 import static io.spirula.common.config.MgrConf.MGR_NAME;
 import static io.spirula.common.config.MonConf.MON_DATA;
 import static io.spirula.common.config.MonConf.MON_HEALTH_RUNBOOK;
@@ -23,9 +24,11 @@ import io.spirula.common.kms.SealedText;
 import io.spirula.common.kms.WrappingKey;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.mgrlink.MonToMgrInterface;
+import io.spirula.common.monclient.MonHostLookup;
 import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.msgr.registry.DaemonMessages;
+import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.mon.quorum.MonState;
@@ -45,6 +48,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -65,6 +69,7 @@ public final class MonMain {
     private static final Duration RESTART_DELAY_MAX = Duration.ofMinutes(10);
 
     private static final Duration DNS_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration DNS_RETRY = Duration.ofSeconds(1);
     private static final Duration MANAGER_STOP_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration STATE_TIMEOUT = Duration.ofMinutes(1);
     private static final String EXTRACT = "--extract-monmap";
@@ -84,6 +89,13 @@ public final class MonMain {
          */
         MonToMgrInterface.Factory on(
                 Reactor reactor, RandomGenerator random, MessengerFactory messengers, Consumer<Throwable> failures);
+    }
+
+    /** Returns the addresses that a monitor follows, or null if it has none, once its store is open. */
+    @FunctionalInterface
+    private interface AddressSource {
+        @Nullable
+        FollowedAddresses find(KeyValueStore store) throws InterruptedException;
     }
 
     private MonMain() {}
@@ -120,9 +132,48 @@ public final class MonMain {
                 return 0;
             }
             program.installSignalHandlers(log);
-            host(program, options.config(), log, managers, _ -> {});
+            AddressSource byNames = store -> followNames(program, options.config(), store);
+            hostOnDisk(program, options.config(), byNames, log, managers, _ -> {});
             return 0;
         });
+    }
+
+    /**
+     * Returns the addresses that the monitors' DNS names give, and waits until they tell this monitor's own. Returns
+     * null if the configuration has no names, or if a shutdown is requested meanwhile.
+     */
+    private static @Nullable FollowedAddresses followNames(DaemonOwner program, Config config, KeyValueStore store)
+            throws InterruptedException {
+        if (!NamedMonAddress.appliesTo(config)) {
+            return null;
+        }
+        String name = config.name().id();
+        MonInfo self = MkfsStoreData.map(store).monitors().get(name);
+        MonHostLookup others = new MonHostLookup(config.get(MON_HOST));
+        String reported = "";
+        do {
+            var address = new NamedMonAddress(config, new SystemNameService(DNS_TIMEOUT), NamedMonAddress::canListenAt);
+            switch (address.decide(self)) {
+                case NamedMonAddress.Decision.Stay _ -> {
+                    return new FollowedAddresses(EntityAddrs.NONE, others);
+                }
+                case NamedMonAddress.Decision.Move(EntityAddrs own) -> {
+                    return new FollowedAddresses(own, others);
+                }
+                case NamedMonAddress.Decision.Wait(String reason) -> {
+                    if (!reason.equals(reported)) {
+                        reported = reason;
+                        LOG.warn("mon.{} waits for the DNS: {}", name, reason);
+                    }
+                }
+            }
+        } while (pause(program, DNS_RETRY));
+        return null;
+    }
+
+    /** Waits for a time. Returns false, and ends the wait, if a shutdown is requested. */
+    private static boolean pause(DaemonOwner program, Duration time) throws InterruptedException {
+        return program.await(new CompletableFuture<>().completeOnTimeout(true, time.toMillis(), TimeUnit.MILLISECONDS));
     }
 
     /** Makes the copy of the runbook in the distribution the default, if the monitor runs from a distribution. */
@@ -169,6 +220,17 @@ public final class MonMain {
             ManagerProvider managers,
             Consumer<Supplier<MonState>> started)
             throws InterruptedException {
+        hostOnDisk(program, local, _ -> followed, log, managers, started);
+    }
+
+    private static void hostOnDisk(
+            DaemonOwner program,
+            Config local,
+            AddressSource addresses,
+            DaemonLogControl log,
+            ManagerProvider managers,
+            Consumer<Supplier<MonState>> started)
+            throws InterruptedException {
         Config given = withInstalledRunbook(local);
         String name = given.name().id();
         Path directory = Path.of(given.get(MON_DATA));
@@ -184,7 +246,10 @@ public final class MonMain {
             new SealedText(wrapping, random).reseal(directory.resolve("keyring"));
             EncryptedStore store = found.rewrap(wrapping);
             Config config = MonDaemon.isPlaced(store, name) ? given : BindAddressPicker.withPublic(given);
-            serve(program, config, followed, store, crashes, log, managers, started);
+            FollowedAddresses followed = addresses.find(store);
+            if (!program.isStopRequested()) {
+                serve(program, config, followed, store, crashes, log, managers, started);
+            }
         } catch (IOException e) {
             throw new StoreFailure("cannot change the encryption of the keyring in '" + directory + "': " + e, e);
         }

@@ -117,13 +117,21 @@ final class MonMkfs {
      * Source: MonMap::build_initial and ceph_mon.cc.
      */
     private List<MonInfo> configured() {
-        EntityAddrs own = LocalMonAddresses.configured(BindAddressPicker.withPublic(options.config()));
+        EntityAddrs own = LocalMonAddresses.configured(BindAddressPicker.withPublic(options.config()), names);
         List<MonInfo> known = others(own);
-        List<EntityAddrs> addrs = known.stream().map(MonInfo::addrs).toList();
+        List<EntityAddrs> addrs =
+                new ArrayList<>(known.stream().map(MonInfo::addrs).toList());
         int self = IntStream.range(0, known.size())
                 .filter(i -> isCertain(known.get(i)) && known.get(i).name().equals(name))
                 .findFirst()
                 .orElseGet(() -> own.isEmpty() ? onThisHost(addrs) : at(own, addrs));
+        EntityAddrs bound = LocalMonAddresses.bound(options.config());
+        // Inside a container, its own name gives the address that it listens on, and not the one that it announces.
+        int listening = own.isEmpty() || bound.isEmpty() ? -1 : at(bound, addrs);
+        if (self < 0 && listening >= 0) {
+            self = listening;
+            addrs.set(self, own);
+        }
         List<MonInfo> infos = new ArrayList<>();
         for (int i = 0; i < addrs.size(); i++) {
             MonInfo other = isCertain(known.get(i)) ? known.get(i) : MonInfo.unnamed(i, addrs.get(i));
@@ -139,7 +147,7 @@ final class MonMkfs {
     private List<MonInfo> others(EntityAddrs own) {
         List<MonInfo> found;
         try {
-            found = InitialMonitors.find(options.config(), names);
+            found = InitialMonitors.findAll(options.config(), names);
         } catch (ConfigException e) {
             if (own.isEmpty() || !options.config().get(MON_HOST).isBlank()) {
                 throw e;

@@ -5,6 +5,7 @@ import io.spirula.common.env.Clock;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.message.mon.MonMapMessage;
+import io.spirula.common.types.EntityAddrs;
 import io.spirula.mon.service.DaemonMetadata;
 import io.spirula.mon.service.PaxosService;
 import io.spirula.mon.session.MonSession;
@@ -14,6 +15,7 @@ import io.spirula.mon.store.StoreTransaction;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The monitor map, and the metadata that each monitor reports. Ceph: MonmapMonitor. */
@@ -32,6 +34,7 @@ public final class MonmapService extends PaxosService {
     private final Reactor reactor;
     private final Clock clock;
     private final MonSessionMap sessions;
+    private final UnaryOperator<MonMap> withOwnAddrs;
     private MonMap map;
     private @Nullable MonMap pending;
     private boolean hasMonitorMoved;
@@ -41,13 +44,20 @@ public final class MonmapService extends PaxosService {
      * Creates the service that keeps the monitor map.
      *
      * @param initial the map of a new cluster; ignored if the store has a map
+     * @param withOwnAddrs puts this monitor's current addresses into each map, if the monitor follows its DNS name
      */
-    public MonmapService(KeyValueStore store, Reactor reactor, MonSessionMap sessions, MonMap initial) {
+    public MonmapService(
+            KeyValueStore store,
+            Reactor reactor,
+            MonSessionMap sessions,
+            MonMap initial,
+            UnaryOperator<MonMap> withOwnAddrs) {
         super(PREFIX, store);
         this.reactor = reactor;
         clock = reactor.clock();
         this.sessions = sessions;
-        map = initial;
+        this.withOwnAddrs = withOwnAddrs;
+        map = withOwnAddrs.apply(initial);
     }
 
     /** Returns the newest map in a store, or null if there is none. */
@@ -69,20 +79,23 @@ public final class MonmapService extends PaxosService {
     }
 
     /**
-     * Proposes the current monitor map as a new epoch, on the leader, in two cases. If the map was put into a stopped
-     * monitor's store, the proposal spreads it to the other monitors. If the map lacks the current release and
-     * features, the proposal adds them.
+     * Proposes the current monitor map as a new epoch, on the leader, in three cases. If the map was put into a stopped
+     * monitor's store, the proposal spreads it to the other monitors. If monitors have moved, it commits their
+     * addresses. If the map lacks the current release and features, the proposal adds them.
      */
     public void bringUpToDate() {
         MonMap committed = load(store());
         boolean isAhead = committed != null
                 && (committed.epoch() < map.epoch() || !committed.monitors().equals(map.monitors()));
         if (stored(INJECTED) != null || isAhead || !map.equals(map.ofPacific())) {
-            change(map);
+            change(pendingMap());
         }
     }
 
-    /** Returns the newest known map, which is the committed one or came from another monitor. */
+    /**
+     * Returns the newest known map, which is the committed one or came from another monitor. Monitors that have moved
+     * may have newer addresses in it than in the committed map of the same epoch.
+     */
     public MonMap map() {
         return map;
     }
@@ -90,8 +103,15 @@ public final class MonmapService extends PaxosService {
     /** Adopts a newer monitor map that another monitor has sent. */
     public void adopt(MonMap newer) {
         if (newer.epoch() > map.epoch()) {
-            map = newer;
+            map = withOwnAddrs.apply(newer);
         }
+    }
+
+    /** Notes the new addresses of another monitor, until the next epoch. Returns whether the map has changed. */
+    public boolean move(String name, EntityAddrs addrs) {
+        MonMap before = map;
+        map = map.withMoved(name, addrs);
+        return !map.equals(before);
     }
 
     /**
@@ -131,7 +151,7 @@ public final class MonmapService extends PaxosService {
         MonMap committed = mapOf(version);
         if (committed != null && committed.epoch() > map.epoch()) {
             MonMap before = map;
-            map = committed;
+            map = withOwnAddrs.apply(committed);
             hasMonitorMoved = before.monitors().values().stream()
                     .anyMatch(old -> old.isPlaced()
                             && committed.rank(old.name()) >= 0

@@ -35,9 +35,9 @@ public record PeerMonitorConnections(Messenger messenger, Supplier<MonMap> map)
         return messenger.connect(EntityType.MON, addrs);
     }
 
-    /** Returns the connection to a monitor, or null if its address is unknown or does not support msgr2. */
+    /** Returns the connection to a monitor, or null if the map has no such rank, or no msgr2 address for it. */
     private @Nullable Connection connection(int rank) {
-        if (rank >= map.get().size()) {
+        if (rank < 0 || rank >= map.get().size()) {
             return null;
         }
         MonInfo monitor = map.get().monitor(rank);

@@ -43,7 +43,9 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -113,6 +115,9 @@ public final class QuorumMembership {
     private final Elector elector;
     private final PaxosDriver paxos;
     private final StoreSync sync;
+    /** Null unless this monitor follows the DNS names of the monitors. */
+    private @Nullable MovedMonitorFinder finder;
+
     private MonState state = MonState.PROBING;
     private SortedSet<Integer> quorum = Collections.emptySortedSet();
     private final TreeSet<String> outside = new TreeSet<>();
@@ -196,6 +201,22 @@ public final class QuorumMembership {
     /** Adds further addresses to probe for monitors, besides those in the monitor map. */
     public void hints(List<EntityAddrs> addresses) {
         addresses.stream().limit(MAX_EXTRA_PROBE_PEERS).forEach(extraProbePeers::add);
+    }
+
+    /**
+     * Lets this monitor find and accept monitors at other addresses than those of the monitor map.
+     *
+     * @param candidates returns the addresses at which monitors may be now, without blocking
+     */
+    public void followMoves(Supplier<List<EntityAddrs>> candidates) {
+        finder = new MovedMonitorFinder(name, addrs, monmap, peers, candidates);
+    }
+
+    /** Closes the sessions with addresses that monitors have left. The monitor calls it at regular intervals. */
+    public void tick() {
+        if (finder != null) {
+            finder.closeAbandoned();
+        }
     }
 
     public void start() {
@@ -310,16 +331,29 @@ public final class QuorumMembership {
             startElection("this is the only monitor");
             return;
         }
-        timer.set(probeTimeout, () -> bootstrap("not enough monitors answer"));
+        timer.set(probeTimeout, () -> bootstrap("not enough monitors answer" + missing()));
         for (int other = 0; other < m.size(); other++) {
             if (other != rank) {
                 peers.tryNow(other);
                 peers.send(other, probe(MonProbe.PROBE));
             }
         }
+        if (finder != null) {
+            finder.probe(probe(MonProbe.PROBE));
+        }
         for (EntityAddrs stranger : extraProbePeers) {
             peers.connection(stranger).send(probe(MonProbe.PROBE));
         }
+    }
+
+    /** Returns the words that name the other monitors that probing has not found. */
+    private String missing() {
+        List<String> missing = monmap.map().members().stream()
+                .filter(other -> !outside.contains(other.name()))
+                .map(other ->
+                        "mon." + other.name() + " at " + (other.isPlaced() ? other.addrs() : "an unknown address"))
+                .toList();
+        return missing.isEmpty() ? "" : "; missing: " + String.join(", ", missing);
     }
 
     private void become(MonState next, String why) {
@@ -386,6 +420,7 @@ public final class QuorumMembership {
     }
 
     public void receive(Connection connection, MonProbe m) {
+        track(connection);
         MonMap ours = monmap.map();
         if (!m.fsid().equals(ours.fsid())) {
             LOG.warn("mon.{} at {} belongs to another cluster, {}", m.name(), connection.peerAddrs(), m.fsid());
@@ -418,6 +453,10 @@ public final class QuorumMembership {
             bootstrap("mon." + m.name() + " has map " + theirs.epoch());
             return;
         }
+        if (finder != null && isSameHistory && finder.learn(connection, m.name(), theirs)) {
+            bootstrap("mon." + m.name() + " has moved");
+            return;
+        }
         if (isSeed(ours) && isSeed(theirs) && !state.isInQuorum()) {
             MonMap more = SeedMonMap.merged(ours, theirs, m.name(), connection.peerAddrs());
             if (more != ours) {
@@ -433,6 +472,12 @@ public final class QuorumMembership {
             found(connection, m);
         } else if (!isSameHistory && state != MonState.SYNCHRONIZING) {
             bootstrap("mon." + m.name() + " has a store, and this monitor's is empty");
+        }
+    }
+
+    private void track(Connection connection) {
+        if (finder != null) {
+            finder.track(connection);
         }
     }
 
@@ -592,6 +637,7 @@ public final class QuorumMembership {
     }
 
     public void receive(Connection connection, MonElection m) {
+        track(connection);
         if (!m.fsid().equals(monmap.map().fsid()) || state == MonState.SHUTDOWN) {
             return;
         }
@@ -612,6 +658,13 @@ public final class QuorumMembership {
             return;
         }
         int from = peers.rank(connection);
+        if (theirs.rank(connection.peerAddrs()) != from || theirs.rank(addrs) != rank()) {
+            // One of the two monitors has moved, and the other takes it for a third. Its vote could count twice.
+            if (finder != null) {
+                connection.send(probe(MonProbe.PROBE));
+            }
+            return;
+        }
         pings.heard(from);
         if (m.op() == MonElection.PROPOSE && isEnoughFor(from)) {
             startElection("rank " + from + " may find enough monitors");
@@ -636,6 +689,7 @@ public final class QuorumMembership {
     }
 
     public void receive(Connection connection, MonPing m) {
+        track(connection);
         if (state != MonState.SHUTDOWN) {
             pings.receive(peers.rank(connection), m, connection::send);
         }

@@ -35,7 +35,7 @@ class LocalMonAddressesTest {
         MonMap map = MonMap.of(Uuid.ZERO, epoch, Instant.EPOCH, List.of(MonInfo.of("a", MAPPED)));
         Config config = Config.of(
                 EntityName.parse("mon." + name), CephConf.parse("[global]\n" + conf.replace('|', '\n') + "\n", "x"));
-        return LocalMonAddresses.of(name, map, config);
+        return LocalMonAddresses.of(name, map, config, EntityAddrs.NONE);
     }
 
     /** A monitor must start even if the configuration has a host name without an address, or an address for msgr1. */

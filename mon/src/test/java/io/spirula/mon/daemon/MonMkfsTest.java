@@ -1,11 +1,13 @@
 package io.spirula.mon.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.DnsNameService;
 import io.spirula.common.config.IpLiteralOnlyNameService;
 import io.spirula.common.daemon.DaemonCommandLine;
+import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.types.EntityType;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -14,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -58,15 +61,27 @@ class MonMkfsTest {
                 "mon host = 10.0.0.1:6789,10.0.0.2:6789|public addr = 10.0.0.2 > noname-a 10.0.0.1:3300, b 10.0.0.2:3300",
                 "[mon.a]|mon addr = 10.0.0.1:6789|[mon.b]|mon addr = 10.0.0.2:6789 > a 10.0.0.1:3300, b 10.0.0.2:3300",
                 "mon dns srv name = ceph-mon_x|public addr = 10.0.0.3 > noname-a 10.0.0.1:3300, noname-b 10.0.0.2:3300, b 10.0.0.3:3300",
+                "mon host = mons|public addr = 10.9.0.2|public bind addr = 10.0.0.2 > noname-a 10.0.0.1:3300, b 10.9.0.2:3300, noname-c 10.0.0.3:3300",
+                "mon host = mons|public addr = both > noname-a 10.0.0.1:3300, b 10.0.0.2:3300, noname-c 10.0.0.3:3300",
                 "public addr = 10.0.0.2 > b 10.0.0.2:3300",
             })
     void itHasEveryMonitorThatTheConfigurationOrTheDnsNames(String conf, String monitors) throws IOException {
+        assertThat(map(conf).members().stream()
+                        .map(m -> m.name() + " " + m.addrs().front().hostPort()))
+                .containsExactlyInAnyOrder(monitors.split(", "));
+    }
+
+    @Test
+    void aNameWithoutAnAddressIsNotLeftOut() {
+        assertThatThrownBy(() -> map("mon host = both,down|public addr = 10.0.0.2"))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("'down'");
+    }
+
+    private MonMap map(String conf) throws IOException {
         Path file = Files.writeString(directory.resolve("ceph.conf"), "[global]\n" + conf.replace('|', '\n') + "\n");
         DaemonCommandLine options = DaemonCommandLine.parse(
                 List.of("-i", "b", "-c", file.toString()), EntityType.MON, Set.of("--monmap"), Map.of());
-        assertThat(new MonMkfs(options, "b", directory, DNS)
-                        .monMap().members().stream()
-                                .map(m -> m.name() + " " + m.addrs().front().hostPort()))
-                .containsExactlyInAnyOrder(monitors.split(", "));
+        return new MonMkfs(options, "b", directory, DNS).monMap();
     }
 }

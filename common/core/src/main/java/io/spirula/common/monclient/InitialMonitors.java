@@ -27,7 +27,8 @@ public final class InitialMonitors {
     private InitialMonitors() {}
 
     /**
-     * Returns the initial monitors, at least one. Leaves out the names in {@code mon_host} that have no address. Blocks during DNS lookups.
+     * Returns the initial monitors, at least one. Leaves out the names in {@code mon_host} that have no address. Blocks
+     * during DNS lookups.
      *
      * @throws ConfigException if no monitor is configured; the message has a hint for the user
      */

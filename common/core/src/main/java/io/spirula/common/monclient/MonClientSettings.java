@@ -1,17 +1,17 @@
 package io.spirula.common.monclient;
 
-import java.util.function.Supplier;
-import io.spirula.common.types.EntityAddrs;
-import static io.spirula.common.config.ClientConf.MON_HOST;
 import static io.spirula.common.config.ClientConf.MON_CLIENT_HUNT_INTERVAL;
 import static io.spirula.common.config.ClientConf.MON_CLIENT_HUNT_PARALLEL;
 import static io.spirula.common.config.ClientConf.MON_CLIENT_PING_INTERVAL;
 import static io.spirula.common.config.ClientConf.MON_CLIENT_PING_TIMEOUT;
+import static io.spirula.common.config.ClientConf.MON_HOST;
 
 import io.spirula.common.config.Config;
+import io.spirula.common.types.EntityAddrs;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * The timeouts and limits of a {@link MonClient}. Ceph: mon_client_*.
@@ -33,7 +33,13 @@ public record MonClientSettings(
         Duration pingTimeout,
         Supplier<List<EntityAddrs>> lookup) {
     public static final MonClientSettings DEFAULTS = new MonClientSettings(
-            "", 3, Duration.ofSeconds(3), Duration.ofSeconds(30), Duration.ofSeconds(10), Duration.ofSeconds(30), new MonHostLookup(""));
+            "",
+            3,
+            Duration.ofSeconds(3),
+            Duration.ofSeconds(30),
+            Duration.ofSeconds(10),
+            Duration.ofSeconds(30),
+            new MonHostLookup(""));
 
     public static MonClientSettings of(Config config) {
         Duration hunt = config.get(MON_CLIENT_HUNT_INTERVAL);
@@ -47,7 +53,7 @@ public record MonClientSettings(
                         10 * hunt.toMillis()),
                 config.get(MON_CLIENT_PING_INTERVAL),
                 config.get(MON_CLIENT_PING_TIMEOUT),
- new MonHostLookup(config.get(MON_HOST)));
+                new MonHostLookup(config.get(MON_HOST)));
     }
 
     /** Returns these settings with a ping timeout of at most {@code limit}, and at least four pings in that time. */

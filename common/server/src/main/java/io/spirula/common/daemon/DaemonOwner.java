@@ -158,6 +158,10 @@ public abstract class DaemonOwner {
         notifyAll();
     }
 
+    public synchronized boolean isStopRequested() {
+        return stopRequested;
+    }
+
     /**
      * Clears the recorded failure, so that the program can restart its daemon. Returns false if a shutdown was
      * requested.

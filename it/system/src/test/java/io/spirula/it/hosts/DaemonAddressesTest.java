@@ -95,6 +95,77 @@ class DaemonAddressesTest {
                 .allMatch(address -> address.contains("v2:" + host + ":"));
     }
 
+    /** The OSD runs all the time, so it must look the names up again. One of them never has an address. */
+    @Test
+    void threeMonitorsFollowTheirNamesToNewAddresses() {
+        String out = onHost("""
+            export CEPH_CONF=$HOME/ceph.conf
+            cat > ceph.conf << END
+            [global]
+            fsid = 5e1f6b0c-58d4-4c0e-9d4b-3f1a2b7c9e10
+            mon_host = a.test:3301,b.test:3302,c.test:3303
+            keyring = $HOME/keyring
+            osd_pool_default_size = 1
+            run_dir = $HOME
+            log_file = $HOME/\\$name.log
+            crash_dir = $HOME/crash
+            mon_data = $HOME/\\$name
+            osd_data = $HOME/osd
+            END
+            ceph-authtool keyring -C -g -n mon. --cap mon 'allow *' >&2
+            for key in client.admin osd.0; do
+                ceph-authtool keyring -g -n $key --cap mon 'allow *' --cap osd 'allow *' --cap mgr 'allow *'
+            done
+            echo 'hosts: files' > nsswitch.conf
+            touch hosts
+            for file in hosts nsswitch.conf; do mount --bind $file /etc/$file; done
+            names() { printf '%s\\n' "$1.1 a.test" "$1.2 b.test" "$1.3 c.test" > hosts; }
+            addresses() { for last in 1 2 3; do ip address $1 $2.$last/32 dev eth0; done; }
+            start() { for name in a b c; do $BIN/ceph-mon -i $name -f >&2 & monitors+=($!); done; }
+
+            addresses add 192.0.2
+            names 192.0.2
+            # The name of mon.a gives the address that it listens on, and is not a fourth monitor. It starts
+            # without these options, and so is the first to move.
+            $BIN/ceph-mon -i a --mkfs --public-addr 203.0.113.1:3301 --public-bind-addr 192.0.2.1:3301 >&2
+            $BIN/ceph-mon -i b --mkfs --public-addr b.test:3302 >&2
+            $BIN/ceph-mon -i c --mkfs --public-addr c.test:3303 >&2
+            start
+            uuid=0c7d9a52-3b1e-4f68-8a40-6d2e5c1b7f93
+            mkdir osd
+            $BIN/ceph osd new $uuid >&2
+            $BIN/ceph-osd -i 0 --mkfs --osd-uuid $uuid >&2
+            ip address add 203.0.113.9/32 dev eth0
+            $BIN/ceph-osd -i 0 -f --public-addr 203.0.113.9 --mon-host gone.test,a.test:3301,b.test:3302 >&2 &
+            $BIN/ceph osd pool create before 1 >&2
+            /usr/bin/rados -p before put o ceph.conf
+
+            kill -9 "${monitors[@]}"
+            wait "${monitors[@]}" || true
+            addresses del 192.0.2
+            addresses add 198.51.100
+            : > hosts
+            start
+            for name in a b c; do await grep -q 'waits for the DNS' mon.$name.log; done
+            names 198.51.100
+            $BIN/ceph osd pool create after 1 >&2
+            /usr/bin/rados -p after put o ceph.conf
+            /usr/bin/rados -p before get o - | cmp - ceph.conf
+            committed() {
+                epoch=$($BIN/ceph mon dump | sed -n 's/^epoch //p')
+                $BIN/ceph mon dump $epoch | grep '^[0-9]: ' > map && [ "$(grep -c 198.51.100 map)" = 3 ]
+            }
+            await committed
+            cat map
+            """);
+
+        assertThat(out.lines())
+                .containsExactly(
+                        "0: v2:198.51.100.1:3301/0 mon.a",
+                        "1: v2:198.51.100.2:3302/0 mon.b",
+                        "2: v2:198.51.100.3:3303/0 mon.c");
+    }
+
     @Test
     void aServerRunsOnAHostWithoutIpv4() {
         String out = onHost("""

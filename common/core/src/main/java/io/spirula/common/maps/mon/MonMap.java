@@ -120,6 +120,21 @@ public record MonMap(
         return changed(c -> c.monitors.put(entry.name(), entry));
     }
 
+    /**
+     * Returns this monitor map with a monitor at other addresses. If another monitor has them, that one must have moved
+     * too, and gets the vacated addresses until its own are known. Returns this map itself if the monitor is there
+     * already, or has no addresses in it.
+     */
+    public MonMap withMoved(String name, EntityAddrs addrs) {
+        MonInfo mover = monitors.get(name);
+        int there = rank(addrs);
+        if (mover == null || !mover.isPlaced() || there == rank(name)) {
+            return this;
+        }
+        MonMap vacated = there < 0 ? this : replacing(monitor(there).withAddrs(mover.addrs()));
+        return vacated.replacing(mover.withAddrs(addrs));
+    }
+
     /** Returns this monitor map with exactly the given monitors. Their ranks follow the order of the list. */
     public MonMap withMembers(List<MonInfo> ranked) {
         return changed(c -> {
