@@ -11,6 +11,7 @@ import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityName;
+import io.spirula.host.plan.CatchUp;
 import io.spirula.host.plan.ClusterCommand;
 import io.spirula.host.plan.ClusterState;
 import io.spirula.host.plan.FaultTolerance;
@@ -19,10 +20,12 @@ import io.spirula.host.plan.Layout;
 import io.spirula.host.plan.LayoutPlan;
 import io.spirula.host.plan.MonitorPlan;
 import io.spirula.host.plan.MonitorTurn;
+import io.spirula.host.plan.NodePlan;
 import io.spirula.host.plan.PgSummary;
 import io.spirula.host.plan.PoolPlan;
 import io.spirula.host.plan.RecoveryPlan;
 import io.spirula.host.plan.RetiredDisk;
+import io.spirula.host.plan.SupersededDisk;
 import io.spirula.it.support.Tier;
 import io.spirula.librados.AsyncRados;
 import io.spirula.mon.auth.JoinKeyNames;
@@ -39,7 +42,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -203,6 +209,25 @@ class ServerPlansTest {
             throw new AssertionError("the monitors keep moving");
         }
 
+        /** Puts the hosts on nodes, and returns the number of OSDs that move for that. */
+        int schedule(String nodes) {
+            for (int id = 0; id < nodes.length(); id++) {
+                NodePlan.register(state(), cluster.osds().get(id).crushHost(), nodes.substring(id, id + 1))
+                        .ifPresent(this::run);
+            }
+            List<ClusterCommand> moves = NodePlan.next(state());
+            moves.stream().limit(1).forEach(this::run); // The server is killed after the first.
+            NodePlan.next(state()).forEach(this::run);
+            settle();
+            assertThat(NodePlan.next(state())).isEmpty();
+            requireCompleteMappings();
+            return moves.size();
+        }
+
+        Optional<String> lack(CatchUp server) {
+            return await(server.check(admin, state()));
+        }
+
         void readAll() {
             loads.forEach(load -> load.sessions.getFirst().stop());
             assertThat(simulation.runUntil(
@@ -236,6 +261,100 @@ class ServerPlansTest {
         IntStream.of(first).mapToObj(site.cluster.osds()::get).forEach(SimOsd::crash);
         site.readAll();
         assertThat(PoolPlan.unplaceable(site.state()).orElseThrow()).contains("needs 4 machines");
+    }
+
+    @Test
+    void podsOnOneNodeShareAHostIfThereAreEnoughNodes() {
+        Site site = new Site(1, 5, 5, Layout.forDisks(3), 0, 1, 2, 3, 4);
+        assertThat(site.schedule("abcde")).isZero();
+        assertThat(site.schedule("fbcde")).as("a pod alone on another node").isZero();
+        assertThat(site.schedule("aaabb")).as("too few nodes").isZero();
+        assertThat(site.schedule("aabbc")).isEqualTo(2);
+        assertThat(site.schedule("aabbb")).as("too few nodes again").isEqualTo(2);
+        assertThat(site.schedule("aaabc")).isEqualTo(2);
+        assertThat(FaultTolerance.ofHosts(site.withPlannedMonitors(0))).isEqualTo(new FaultTolerance(1, 1));
+
+        site.cluster.osds().subList(0, 3).forEach(SimOsd::crash);
+        site.readAll();
+        assertThat(NodePlan.next(site.state())).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDiskInWhosePlaceIsANewOneGoesOnlyWhenItsDataIsRebuilt(boolean returns) {
+        Site site = new Site(1, 4, 3, Layout.forDisks(3), 0, 1, 2);
+        List<SimOsd> osds = site.cluster.osds();
+        KnownDisk old = site.state().disks().getFirst();
+        osds.getFirst().crash();
+        site.run(ClusterCommand.forOsd("osd down", 0));
+        site.add(3);
+        assertThat(SupersededDisk.next(site.state(), List.of(old)))
+                .as("another directory")
+                .isEmpty();
+
+        site.run(new KnownDisk(3, site.cluster.osdMap().osd(3).uuid(), old.host(), "sd3", old.path()).register());
+        osds.get(1).crash();
+        osds.get(3).crash();
+        assertThat(simulation.runUntil(() -> site.cluster.osdMap().numUpOsds() == 1, PATIENCE))
+                .isTrue();
+        assertThat(SupersededDisk.next(site.state(), List.of(old)))
+                .as("no successor runs")
+                .isEmpty();
+        osds.get(3).restart();
+        assertThat(simulation.runUntil(osds.get(3)::isActive, PATIENCE)).isTrue();
+        SupersededDisk.next(site.state(), List.of(old)).forEach(site::run);
+        assertThat(MonitorPlan.of(site.state()).wanted()).doesNotContain(old);
+        simulation.runFor(Duration.ofMinutes(1));
+        ClusterCommand purge = SupersededDisk.purge(old).getFirst();
+        assertThat(await(site.admin.monCommand(purge.json())).code())
+                .as("a copy is missing")
+                .isNotZero();
+
+        if (returns) {
+            site.add(0);
+            SupersededDisk.returned(site.state(), old.host()).forEach(site::run);
+            assertThat(site.cluster.osdMap().crushMap().itemWeight(0)).isEqualTo(0x10000);
+            site.add(1);
+        } else {
+            site.add(1);
+            site.awaitConsent(purge);
+            SupersededDisk.purge(old).forEach(site::run);
+            assertThat(site.cluster.osdMap().exists(0)).isFalse();
+        }
+        assertThat(site.state().records().keySet()).noneMatch(key -> key.startsWith("superseded"));
+        site.settle();
+        osds.get(2).crash();
+        site.readAll();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"copies=3", "2+2"})
+    void aRollingRestartThatWaitsForEachServerNeverPausesAPg(String text) {
+        Layout layout = Layout.parse(text);
+        int hosts = layout.size();
+        Site site = new Site(1, hosts, hosts, layout, IntStream.range(0, hosts).toArray());
+        List<SimOsd> osds = site.cluster.osds();
+        List<CatchUp> servers =
+                osds.stream().map(osd -> new CatchUp(osd.crushHost())).toList();
+        // The simulated monitor is on no disk.
+        site.state().disks().forEach(disk -> site.run(ClusterCommand.putRecord("no-monitor/" + disk.monitor(), true)));
+        assertThat(servers).allMatch(server -> site.lack(server).isEmpty());
+        Set<String> reasons = new TreeSet<>();
+        for (int id = 0; id < hosts; id++) {
+            osds.get(id).crash();
+            site.run(ClusterCommand.forOsd("osd down", id));
+            site.loads.forEach(load -> load.fill(200));
+            CatchUp restarted = servers.get(id);
+            assertThat(servers).allMatch(server -> site.lack(server).isPresent() == (server == restarted));
+            osds.get(id).restart();
+            for (int round = 0; site.lack(restarted).map(reasons::add).isPresent(); round++) {
+                assertThat(round).as(site.cluster::state).isLessThan(3000);
+                simulation.runFor(Duration.ofMillis(50));
+            }
+            assertThat(site.cluster.isClean()).as(site.cluster::state).isTrue();
+        }
+        assertThat(reasons).anyMatch(reason -> reason.endsWith("PGs have yet to recover on this server"));
+        site.readAll();
     }
 
     @Test
