@@ -5,6 +5,7 @@ import io.spirula.common.kms.WrappingKey;
 import io.spirula.host.disk.DiskDirectory;
 import io.spirula.librados.RadosException;
 import io.spirula.tools.cli.PicocliProgram;
+import io.spirula.tools.csi.SetupCsiCommand;
 import io.spirula.tools.launch.ServerCommands;
 import io.spirula.tools.s3.SmokeTestCommand;
 import java.io.PrintStream;
@@ -33,12 +34,14 @@ import picocli.CommandLine.Parameters;
             ServerCommands.ChangeLayout.class,
             ServerCommands.Recover.class,
             SmokeTestCommand.class,
+            SetupCsiCommand.class,
             DiskListing.Subcommand.class,
             ServiceSubcommands.RemoveOsd.class,
             ServiceSubcommands.HostMaintenance.class
         },
         description = {
             "The commands from server to smoke-test are for servers: see docs/operate/server.md.",
+            "setup-csi is for servers on Kubernetes: see docs/operate/kubernetes-volumes.md.",
             "devices, remove-osd and maintenance are also for servers, with --conf DISK.",
             "The other commands maintain a cluster of separate daemons: see docs/operate/operations.md.",
             "They run as root on a host with a monitor, and reach the other hosts by ssh as root.",
