@@ -90,6 +90,23 @@ metrics:
     enabled: false
     labels: {}
 
+# Volumes for other pods, through ceph-csi: see docs/operate/kubernetes-volumes.md.
+csi:
+  rbd:
+    enabled: false
+    # The namespace in which the driver runs, and which gets its ConfigMap. Empty for the release's.
+    namespace: ceph-csi-rbd
+    driverName: rbd.csi.ceph.com
+    # The name of the StorageClass and the VolumeSnapshotClass. Empty for spirula-rbd.
+    storageClass: ""
+    reclaimPolicy: Delete
+  cephfs:
+    enabled: false
+    namespace: ceph-csi-cephfs
+    driverName: cephfs.csi.ceph.com
+    storageClass: ""
+    reclaimPolicy: Delete
+
 podDisruptionBudget:
   enabled: true
 

@@ -115,9 +115,14 @@ public final class SetupCsiCommand implements Callable<Integer> {
 
     /** Returns a session with the servers' key, which is all that a token may read. */
     private static Rados connect(JoinToken token) {
-        try (Rados guest = connect(token, JoinKeyNames.until(token.expiry()), token.key().toBase64())) {
-            String command = ClusterCommand.of("auth get-key", "entity", Membership.CLIENT.toString()).json();
-            return connect(token, Membership.CLIENT, ClusterState.parse(guest.monCommand(command)).path("key").asText());
+        try (Rados guest =
+                connect(token, JoinKeyNames.until(token.expiry()), token.key().toBase64())) {
+            String command = ClusterCommand.of("auth get-key", "entity", Membership.CLIENT.toString())
+                    .json();
+            return connect(
+                    token,
+                    Membership.CLIENT,
+                    ClusterState.parse(guest.monCommand(command)).path("key").asText());
         }
     }
 

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.it.interop.Await;
 import io.spirula.it.interop.Shell;
+import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.support.Prerequisites;
 import io.spirula.it.support.Tier;
 import io.spirula.it.tier.SystemTest;
@@ -49,6 +50,7 @@ class KubernetesTest {
 
     KubernetesTest(@TempDir Path work) throws IOException {
         Prerequisites.installed("python3-boto3", "/usr/lib/python3/dist-packages/boto3");
+        UpstreamCeph.require();
         this.work = work;
         lab = KubernetesLab.require(NAMESPACE, work);
     }
@@ -82,6 +84,7 @@ class KubernetesTest {
             step(writer, "fewer replicas without draining", Outage.ALLOWED, this::lowerReplicas);
             step(writer, "growth to four pods", Outage.NONE, () -> scale(4));
             step(writer, "removal of a pod", Outage.NONE, this::removePod);
+            step(writer, "volumes for other pods", Outage.NONE, new CsiVolumes(lab)::enableAndUse);
         }
         assertThat(identity()).isEqualTo(identity);
     }
