@@ -33,7 +33,7 @@ resources:
 # 'helm template' and Argo CD never generate keys, so they need a Secret of yours.
 existingSecret: ""
 
-# With "fail", the pods never create a new cluster, even if all their volumes are empty.
+# With "fail", a pod whose volumes are all empty does not start, and so never creates a new cluster.
 ifEmpty: create
 
 # Encrypts the cluster's keys on the volumes.
@@ -49,7 +49,7 @@ config: {}
 tls:
   existingSecret: ""
 
-# The Service of S3 and the console.
+# The Service of S3 and the console. Another type exposes both.
 service:
   type: ClusterIP
   port: 7480

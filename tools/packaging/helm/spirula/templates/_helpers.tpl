@@ -135,7 +135,7 @@ of such a pod, because its volumes may hold the cluster.
     {{- end -}}
   {{- end -}}
 {{- end -}}
-{{- range $section, $options := merge (dict "global" $derived) (deepCopy .Values.config) }}
+{{- range $section, $options := merge (dict "global" $derived) (.Values.config | default dict | deepCopy) }}
 [{{ $section }}]
 {{- range $option, $value := $options }}
 {{- /* Helm would print a million as 1e+06, and an unescaped # or ; would start a comment. */}}

@@ -4,14 +4,14 @@
 {{- $selector := include "spirula.selectorLabels" . | fromYaml -}}
 {{- $disks := until (int .Values.disks.count) -}}
 metadata:
-  labels: {{- merge (deepCopy $selector) .Values.podLabels | toYaml | nindent 4 }}
+  labels: {{- merge (deepCopy $selector) (.Values.podLabels | default dict) | toYaml | nindent 4 }}
   annotations:
     checksum/config: {{ include "spirula.cephConf" . | sha256sum }}
     {{- with .Values.podAnnotations }}{{ toYaml . | nindent 4 }}{{ end }}
 spec:
   {{- include "spirula.podDefaults" . | nindent 2 }}
   terminationGracePeriodSeconds: 60
-  {{- $affinity := deepCopy .Values.affinity }}
+  {{- $affinity := .Values.affinity | default dict | deepCopy }}
   {{- if ne .Values.antiAffinity "none" }}
     {{- $rule := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" $selector) }}
     {{- $kind := "requiredDuringSchedulingIgnoredDuringExecution" }}

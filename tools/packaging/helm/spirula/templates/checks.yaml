@@ -47,7 +47,8 @@
   {{- end -}}
 {{- end -}}
 {{- with .Values.networkPolicy -}}
-  {{- if and (not .enabled) (or .consoleFrom .radosFrom .metricsFrom (ne (toJson .s3From) `[{"podSelector":{}}]`)) -}}
+  {{- $hasOwnS3From := and .s3From (ne (toJson .s3From) `[{"podSelector":{}}]`) -}}
+  {{- if and (not .enabled) (or $hasOwnS3From .consoleFrom .radosFrom .metricsFrom) -}}
     {{- fail "the lists under networkPolicy need networkPolicy.enabled" -}}
   {{- end -}}
 {{- end -}}
@@ -61,7 +62,7 @@
   {{- fail "service.port and service.consolePort must differ" -}}
 {{- end -}}
 {{- range $label, $_ := include "spirula.selectorLabels" . | fromYaml -}}
-  {{- if hasKey $.Values.podLabels $label -}}
+  {{- if hasKey ($.Values.podLabels | default dict) $label -}}
     {{- fail (printf "podLabels cannot set %s, which selects the pods" $label) -}}
   {{- end -}}
 {{- end -}}

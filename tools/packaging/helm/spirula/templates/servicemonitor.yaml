@@ -5,7 +5,7 @@ metadata:
   name: {{ include "spirula.fullname" . }}
   namespace: {{ .Release.Namespace | quote }}
   {{- $labels := include "spirula.labels" . | fromYaml }}
-  labels: {{- merge $labels .Values.metrics.serviceMonitor.labels | toYaml | nindent 4 }}
+  labels: {{- merge $labels (.Values.metrics.serviceMonitor.labels | default dict) | toYaml | nindent 4 }}
 spec:
   selector:
     matchLabels:
@@ -24,7 +24,7 @@ spec:
         {{- range list "instance" "pod" }}
         - action: replace
           sourceLabels: [__name__]
-          regex: ceph_(cluster|daemon|health|mgr|mon_metadata|mon_quorum|num|pg|pool|rbd).*
+          regex: ceph_(cluster|daemon|health|mgr|mon_metadata|mon_quorum|num|osd|pg|pool|rbd|rgw_(up|cert|zone)).*
           targetLabel: {{ . }}
           replacement: ""
         {{- end }}

@@ -118,6 +118,19 @@ class ChartTest {
                 .allMatch(name -> rows.stream().anyMatch(row -> row[0].matches(Pattern.quote(name) + "[=.\\[].*")));
     }
 
+    /** Helm drops a value that is null, as is a key without content in a file. */
+    @Test
+    void aSectionWithoutContentIsEmptyOrRefused() throws IOException {
+        for (Map.Entry<String, JsonNode> value : defaults().properties()) {
+            String values = value.getKey() + "=null";
+            if (value.getValue().isEmpty() && value.getValue().isContainerNode()) {
+                chart.template(values).ok();
+            } else if (value.getValue().isObject() && !value.getKey().equals("podSecurityContext")) {
+                assertThat(chart.refusal(values)).contains(value.getKey());
+            }
+        }
+    }
+
     private static ObjectNode defaults() throws IOException {
         return (ObjectNode) Chart.parse(Files.readString(Chart.DIRECTORY.resolve("values.yaml")));
     }
