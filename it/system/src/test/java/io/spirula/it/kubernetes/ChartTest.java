@@ -12,7 +12,6 @@ import io.spirula.it.support.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,61 +29,65 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ChartTest {
     private static final Path GUIDE = Path.of("../../docs/operate/kubernetes.md");
 
-    /** The columns are a value, a text that only this value puts into the objects, and the values that it needs. */
+    /**
+     * The columns are a value, and a text that only this value puts into the objects. The values of a paragraph are
+     * rendered together, because each start of Helm takes a fifth of a second.
+     */
     private static final String EFFECTS = """
-        replicas=2                                | spirula-1.default.svc                |
-        layout=copies=2                           | "layout":"copies=2"                  |
-        disks.count=2                             | /var/lib/ceph/disk1                  |
-        disks.size=3Ti                            | "storage":"3Ti"                      |
-        disks.storageClass=-                      | "storageClassName":""                |
-        image.repository=a:5000/b                 | "image":"a:5000/b:                   |
-        image.tag=next                            | "image":"spirula:next"               |
-        image.digest=sha256:DIGEST                | "image":"spirula@sha256:0            |
-        image.pullPolicy=Never                    | "imagePullPolicy":"Never"            |
-        imagePullSecrets[0].name=a                | "imagePullSecrets":[{"name":"a"}]    |
-        resources.requests.cpu=3                  | "cpu":3                              |
-        resources.limits.memory=1.5G              | "memory":"1.5G"                      |
-        existingSecret=123a                       | "name":"123a","key":"cluster-secret" |
-        ifEmpty=fail                              | --if-empty=fail                      |
-        wrappingKey.existingSecret=a              | wrapping-key/wrapping-key            |
-        wrappingKey.keys={none,b}                 | none,file:/etc/spirula/wrapping-key/b | wrappingKey.existingSecret=a
-        config.osd.osd_max_backfills=2            | [osd]\\nosd_max_backfills = 2         |
-        tls.existingSecret=a                      | ssl_port=7480                        |
-        service.type=NodePort                     | "type":"NodePort"                    |
-        service.port=80                           | "name":"s3","port":80                |
-        service.consolePort=81                    | "name":"console","port":81           |
-        service.annotations.a=b                   | "annotations":{"a":"b"}              |
-        ingress.className=b                       | "ingressClassName":"b"               | ingress.s3.host=a
-        ingress.trustedProxies={10.1.0.0/16}      | 127.0.0.0/8,::1/128,10.1.0.0/16      |
-        ingress.s3.host=a                         | "port":{"name":"s3"}                 |
-        ingress.s3.virtualHostedBuckets=true      | rgw_dns_name = a                     | ingress.s3.host=a
-        ingress.s3.tlsSecret=b                    | "secretName":"b","hosts":["a"]       | ingress.s3.host=a
-        ingress.s3.annotations.a=b                | "annotations":{"a":"b"}              | ingress.s3.host=a
-        ingress.console.host=a                    | "port":{"name":"console"}            |
-        ingress.console.tlsSecret=b               | "secretName":"b","hosts":["a"]       | ingress.console.host=a
-        ingress.console.annotations.a=b           | "annotations":{"a":"b"}              | ingress.console.host=a
-        networkPolicy.enabled=true                | {}}],"ports":[{"port":7480}]         |
-        networkPolicy.s3From=[{"a":1}]            | {"a":1}],"ports":[{"port":7480}]     | networkPolicy.enabled=true
-        networkPolicy.consoleFrom=[{"a":1}]       | {"a":1}],"ports":[{"port":7481}]     | networkPolicy.enabled=true
-        networkPolicy.radosFrom=[{"a":1}]         | {"a":1}],"ports":[{"port":7482,      | networkPolicy.enabled=true
-        networkPolicy.metricsFrom=[{"a":1}]       | {"a":1}],"ports":[{"port":9283}]     | networkPolicy.enabled=true
-        metrics.enabled=true                      | mgr/prometheus/always_on = true      |
-        metrics.serviceMonitor.enabled=true       | mgr/prometheus/always_on = true      |
-        metrics.serviceMonitor.labels.a=b         | "a":"b"            | metrics.serviceMonitor.enabled=true
-        podDisruptionBudget.enabled=true          | "maxUnavailable":1 | podDisruptionBudget.enabled=false
-        antiAffinity=hard                         | "podAntiAffinity":{"required         |
-        affinity.nodeAffinity.a=b                 | "nodeAffinity":{"a":"b"},"podAnti    |
-        nodeSelector.a=b                          | "nodeSelector":{"a":"b"}             |
-        tolerations[0].key=a                      | "tolerations":[{"key":"a"}]          |
-        topologySpreadConstraints[0].maxSkew=1    | "spirula"}},"maxSkew":1              |
-        priorityClassName=a                       | "priorityClassName":"a"              |
-        podAnnotations.a=b                        | "a":"b"                              |
-        podLabels.a=b                             | "a":"b"                              |
-        podSecurityContext.runAsUser=7            | "runAsUser":7                        |
-        extraEnv[0].name=A                        | {"name":"A"}                         |
-        extraVolumes[0].name=a                    | {"name":"a"}                         |
-        extraVolumeMounts[0].name=a               | {"name":"a"}                         |
-        fullnameOverride=store                    | store-0.default.svc                  |
+        replicas=2                              | spirula-1.default.svc
+        layout=copies=2                         | "layout":"copies=2"
+        disks.count=2                           | /var/lib/ceph/disk1
+        disks.size=3Ti                          | "storage":"3Ti"
+        disks.storageClass=-                    | "storageClassName":""
+        image.repository=a:5000/b               | "image":"a:5000/b:
+        image.tag=next                          | :next"
+        image.pullPolicy=Never                  | "imagePullPolicy":"Never"
+        imagePullSecrets[0].name=a              | "imagePullSecrets":[{"name":"a"}]
+        resources.requests.cpu=3                | "cpu":3
+        resources.limits.memory=1.5G            | "memory":"1.5G"
+        existingSecret=123a                     | "name":"123a","key":"cluster-secret"
+        ifEmpty=fail                            | --if-empty=fail
+        wrappingKey.existingSecret=b            | "name":"wrapping-key","secret":{"secretName":"b"
+        wrappingKey.keys={none,b}               | none,file:/etc/spirula/wrapping-key/b
+        config.osd.osd_max_backfills=2          | [osd]\\nosd_max_backfills = 2
+        tls.existingSecret=c                    | ssl_port=7480
+        service.type=NodePort                   | "type":"NodePort"
+        service.port=80                         | "name":"s3","port":80
+        service.consolePort=81                  | "name":"console","port":81
+        service.annotations.on=service          | "annotations":{"on":"service"}
+        ingress.className=d                     | "ingressClassName":"d"
+        ingress.trustedProxies={10.1.0.0/16}    | 127.0.0.0/8,::1/128,10.1.0.0/16
+        ingress.s3.host=s3                      | "port":{"name":"s3"}
+        ingress.s3.virtualHostedBuckets=true    | rgw_dns_name = s3
+        ingress.s3.tlsSecret=e                  | "secretName":"e","hosts":["s3","*.s3"]
+        ingress.s3.annotations.on=s3            | "annotations":{"on":"s3"}
+        ingress.console.host=console            | "port":{"name":"console"}
+        ingress.console.tlsSecret=f             | "secretName":"f","hosts":["console"]
+        ingress.console.annotations.on=console  | "annotations":{"on":"console"}
+        networkPolicy.enabled=true              | "kind":"NetworkPolicy"
+        networkPolicy.s3From=[{"a":1}]          | {"a":1}],"ports":[{"port":7480}]
+        networkPolicy.consoleFrom=[{"a":2}]     | {"a":2}],"ports":[{"port":7481}]
+        networkPolicy.radosFrom=[{"a":3}]       | {"a":3}],"ports":[{"port":7482,
+        networkPolicy.metricsFrom=[{"a":4}]     | {"a":4}],"ports":[{"port":9283}]
+        metrics.enabled=true                    | mgr/prometheus/always_on = true
+        podDisruptionBudget.enabled=true        | "maxUnavailable":1
+        antiAffinity=hard                       | "podAntiAffinity":{"required
+        affinity.nodeAffinity.a=b               | "nodeAffinity":{"a":"b"},"podAnti
+        nodeSelector.a=b                        | "nodeSelector":{"a":"b"}
+        tolerations[0].key=a                    | "tolerations":[{"key":"a"}]
+        topologySpreadConstraints[0].maxSkew=1  | "spirula"}},"maxSkew":1
+        priorityClassName=a                     | "priorityClassName":"a"
+        podAnnotations.annotated=pod            | "annotated":"pod"
+        podLabels.labeled=pod                   | "labeled":"pod"
+        podSecurityContext.runAsUser=7          | "runAsUser":7
+        extraEnv[0].name=VARIABLE               | {"name":"VARIABLE"}
+        extraVolumes[0].name=volume             | {"name":"volume"}
+        extraVolumeMounts[0].name=mount         | {"name":"mount"}
+
+        image.digest=sha256:DIGEST              | "image":"spirula@sha256:0
+        metrics.serviceMonitor.enabled=true     | mgr/prometheus/always_on = true
+        metrics.serviceMonitor.labels.a=monitor | "a":"monitor"
+        fullnameOverride=store                  | store-0.default.svc
         """.replace("DIGEST", "0".repeat(64));
 
     private final Chart chart = new Chart("spirula");
@@ -102,33 +105,34 @@ class ChartTest {
 
     @Test
     void everyValueHasItsEffect() throws IOException {
-        List<String[]> rows =
-                EFFECTS.lines().map(row -> row.split(" *\\| *", -1)).toList();
-        Map<String, String> without = new HashMap<>();
-        for (String[] row : rows) {
-            assertThat(without.computeIfAbsent(
-                            row[2], values -> chart.render(values).toString()))
-                    .doesNotContain(row[1]);
-            assertThat(chart.render(row[2] + " " + row[0]).toString()).contains(row[1]);
+        String without = chart.render("podDisruptionBudget.enabled=false").toString();
+        for (String paragraph : EFFECTS.split("\n\n", -1)) {
+            String with = chart.render(paragraph.replaceAll(" +\\|.*", "")).toString();
+            for (String text : paragraph.replaceAll(".*\\| ", "").lines().toList()) {
+                assertThat(without).doesNotContain(text);
+                assertThat(with).contains(text);
+            }
         }
         ObjectNode defaults = defaults();
         defaults.remove(List.of("allowPause", "csi")); // Other classes test these.
         defaults.putObject("podSecurityContext");
         assertThat(leaves("", defaults))
-                .allMatch(name -> rows.stream().anyMatch(row -> row[0].matches(Pattern.quote(name) + "[=.\\[].*")));
+                .allMatch(name -> EFFECTS.lines().anyMatch(row -> row.matches(Pattern.quote(name) + "[=.\\[].*")));
     }
 
     /** Helm drops a value that is null, as is a key without content in a file. */
     @Test
     void aSectionWithoutContentIsEmptyOrRefused() throws IOException {
+        StringBuilder empty = new StringBuilder();
         for (Map.Entry<String, JsonNode> value : defaults().properties()) {
             String values = value.getKey() + "=null";
             if (value.getValue().isEmpty() && value.getValue().isContainerNode()) {
-                chart.template(values).ok();
+                empty.append(values).append(' ');
             } else if (value.getValue().isObject() && !value.getKey().equals("podSecurityContext")) {
                 assertThat(chart.refusal(values)).contains(value.getKey());
             }
         }
+        assertThat(chart.render(empty.toString())).isEqualTo(chart.render(""));
     }
 
     private static ObjectNode defaults() throws IOException {

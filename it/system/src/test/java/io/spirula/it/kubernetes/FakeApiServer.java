@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The part of a Kubernetes API server that Helm's function {@code lookup} needs, with the objects of one namespace. */
+/** The part of a Kubernetes API server that {@code lookup} needs in Helm 3, with the objects of one namespace. */
 final class FakeApiServer implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final List<String> KINDS =
