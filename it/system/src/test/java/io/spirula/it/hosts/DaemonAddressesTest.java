@@ -127,17 +127,18 @@ class DaemonAddressesTest {
             names 192.0.2
             # The name of mon.a gives the address that it listens on, and is not a fourth monitor. It starts
             # without these options, and so is the first to move.
-            $BIN/ceph-mon -i a --mkfs --public-addr 203.0.113.1:3301 --public-bind-addr 192.0.2.1:3301 >&2
-            $BIN/ceph-mon -i b --mkfs --public-addr b.test:3302 >&2
-            $BIN/ceph-mon -i c --mkfs --public-addr c.test:3303 >&2
+            $BIN/ceph-mon -i a --mkfs --public-addr 203.0.113.1:3301 --public-bind-addr 192.0.2.1:3301 >&2 &
+            $BIN/ceph-mon -i b --mkfs --public-addr b.test:3302 >&2 &
+            $BIN/ceph-mon -i c --mkfs --public-addr c.test:3303 >&2 &
+            wait
             start
             uuid=0c7d9a52-3b1e-4f68-8a40-6d2e5c1b7f93
             mkdir osd
-            $BIN/ceph osd new $uuid >&2
+            /usr/bin/ceph osd new $uuid >&2
             $BIN/ceph-osd -i 0 --mkfs --osd-uuid $uuid >&2
             ip address add 203.0.113.9/32 dev eth0
             $BIN/ceph-osd -i 0 -f --public-addr 203.0.113.9 --mon-host gone.test,a.test:3301,b.test:3302 >&2 &
-            $BIN/ceph osd pool create before 1 >&2
+            /usr/bin/ceph osd pool create before 1 >&2
             /usr/bin/rados -p before put o ceph.conf
 
             kill -9 "${monitors[@]}"
@@ -148,12 +149,12 @@ class DaemonAddressesTest {
             start
             for name in a b c; do await grep -q 'waits for the DNS' mon.$name.log; done
             names 198.51.100
-            $BIN/ceph osd pool create after 1 >&2
+            /usr/bin/ceph osd pool create after 1 >&2
             /usr/bin/rados -p after put o ceph.conf
             /usr/bin/rados -p before get o - | cmp - ceph.conf
             committed() {
-                epoch=$($BIN/ceph mon dump | sed -n 's/^epoch //p')
-                $BIN/ceph mon dump $epoch | grep '^[0-9]: ' > map && [ "$(grep -c 198.51.100 map)" = 3 ]
+                epoch=$(/usr/bin/ceph mon dump | sed -n 's/^epoch //p')
+                /usr/bin/ceph mon dump $epoch | grep '^[0-9]: ' > map && [ "$(grep -c 198.51.100 map)" = 3 ]
             }
             await committed
             cat map
