@@ -7,6 +7,7 @@ import static io.spirula.common.config.ClientConf.MON_CLIENT_PING_TIMEOUT;
 import static io.spirula.common.config.ClientConf.MON_HOST;
 
 import io.spirula.common.config.Config;
+import io.spirula.common.config.MonHostLookup;
 import io.spirula.common.types.EntityAddrs;
 import java.time.Duration;
 import java.util.Collections;

@@ -1,7 +1,5 @@
-package io.spirula.common.monclient;
+package io.spirula.common.config;
 
-import io.spirula.common.config.MonHostParser;
-import io.spirula.common.config.SystemNameService;
 import io.spirula.common.types.EntityAddrs;
 import java.time.Duration;
 import java.util.List;
