@@ -1,6 +1,7 @@
 package io.spirula.common.http;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
 import io.netty.util.AttributeKey;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.LogRateLimiter;
@@ -31,6 +32,9 @@ public final class ConnectionAdmission {
     /** The most connections that a browser opens at once. */
     private static final int BROWSER_CONNECTIONS = 8;
 
+    /** The receive buffer of an upload beyond {@link #autotuned}. Linux doubles the number, for its own overhead. */
+    static final int FIXED_RECEIVE_BYTES = 128 << 10;
+
     private static final AttributeKey<Boolean> AWAITS_CLIENT =
             AttributeKey.valueOf(ConnectionAdmission.class, "awaitsClient");
 
@@ -41,6 +45,9 @@ public final class ConnectionAdmission {
     private final Semaphore finishing;
     /** One permit for each evicted connection that gets status 503. A flood of these cuts off no request in flight. */
     private final Semaphore refusing;
+
+    /** One permit for each large upload whose receive buffer may grow. */
+    private final Semaphore autotuned;
 
     private final AtomicLong open = new AtomicLong();
     private final LogRateLimiter warnings;
@@ -53,6 +60,7 @@ public final class ConnectionAdmission {
                 "connections", limits.maxConnections(), BROWSER_CONNECTIONS, this::isUnused, ledger);
         heads = new EvictingLimit<>("request headers", limits.headBytes(), 256 << 10, channel -> true, ledger);
         finishing = new Semaphore(Math.ceilDiv(limits.maxConnections(), 8));
+        autotuned = new Semaphore(limits.maxAutotunedUploads());
         refusing = new Semaphore(Math.ceilDiv(limits.maxConnections(), 8));
     }
 
@@ -86,6 +94,25 @@ public final class ConnectionAdmission {
                 victim.eventLoop().execute(() -> evict(victim));
             }
         }
+    }
+
+    /**
+     * Bounds the kernel's memory for an upload. Linux grows a socket's receive buffer to several MiB, an upload that
+     * waits for its turn fills it, and cgroup v2 charges it to the container. A connection keeps a fixed size for good.
+     *
+     * @param lengthBytes the length of the request's body, or -1 if it is unknown
+     * @return what to run once at the end of the request
+     */
+    Runnable beginUpload(Channel channel, long lengthBytes) {
+        if (lengthBytes < 0 || lengthBytes > 2L * FIXED_RECEIVE_BYTES) {
+            if (autotuned.tryAcquire()) {
+                return autotuned::release;
+            }
+            if (channel.isOpen()) {
+                channel.config().setOption(ChannelOption.SO_RCVBUF, FIXED_RECEIVE_BYTES);
+            }
+        }
+        return () -> {};
     }
 
     /** Returns the limit for the memory of large request heads. */

@@ -72,6 +72,7 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
     private static final ByteBuffer NO_SPACE = ByteBuffer.allocate(0);
 
     private final HttpService service;
+    private final ConnectionAdmission admission;
     private final IncomingRequest.Sender sender;
     private final IdleStateHandler idle;
     private final boolean secure;
@@ -99,7 +100,7 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
     /** Adds the handlers of a new connection to its pipeline, behind those of TLS. */
     public static void serve(Channel channel, HttpService service, ConnectionAdmission admission, boolean secure) {
         var idle = new IdleStateHandler(0, 0, admission.limits().idleTimeout().toMillis(), TimeUnit.MILLISECONDS);
-        var connection = new HttpConnection(service, admission.senderOf(channel), idle, secure);
+        var connection = new HttpConnection(service, admission, channel, idle, secure);
         channel.config().setRecvByteBufAllocator(new ReadSizeAllocator(connection::readBytes));
         channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, service.servesHalfClosed());
         var meter = new HeaderMemoryMeter(admission.heads(), connection);
@@ -107,10 +108,16 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
         admission.admit(channel);
     }
 
-    private HttpConnection(HttpService service, IncomingRequest.Sender sender, IdleStateHandler idle, boolean secure) {
+    private HttpConnection(
+            HttpService service,
+            ConnectionAdmission admission,
+            Channel channel,
+            IdleStateHandler idle,
+            boolean secure) {
         this.idle = idle;
         this.service = service;
-        this.sender = sender;
+        this.admission = admission;
+        sender = admission.senderOf(channel);
         this.secure = secure;
     }
 
@@ -371,6 +378,9 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
         body = source;
         ResponseWriter out = new ResponseWriter(context, request, secure);
         writer = out;
+        Runnable endUpload = admission.beginUpload(
+                context.channel(),
+                HttpUtil.isTransferEncodingChunked(request) ? -1 : HttpUtil.getContentLength(request, 0L));
         CompletableFuture<Boolean> answered = FutureFailures.attempt(() -> answer(context.channel(), request, source))
                 .handle((response, error) -> {
                     if (error != null) {
@@ -388,6 +398,7 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
                     return out.send(sent, keep).thenApply(x -> keep);
                 });
         Futures.whenDone(answered, (keep, failure) -> {
+            endUpload.run();
             if (failure == null) {
                 finish(context, source, keep);
                 return;

@@ -51,6 +51,11 @@ public final class HttpServer implements AutoCloseable {
         /** The heap that a process needs for each connection. An idle connection takes far less. */
         private static final long HEAP_BYTES_PER_CONNECTION = 128 << 10;
 
+        /** Returns the number of large uploads at a time whose receive buffers the kernel may grow. */
+        int maxAutotunedUploads() {
+            return Math.max(8, maxConnections / 128);
+        }
+
         /**
          * Returns the limits that suit a process. Half of its file descriptors leaves room for evicted connections, for
          * those that have just been accepted, and for the store.
