@@ -17,18 +17,21 @@ trap 'rm -rf "$work"' EXIT
 
 mkdir -p "$root"/{opt/spirula,etc/ceph,var/lib/ceph,var/run/ceph,tmp,bin,usr/bin,proc,dev,run}
 chmod 1777 "$root/tmp"
-# The AOT caches may be for another JVM, and the image has no cksum to select them.
 tar -C "$home" --exclude=./lib/aot --mode=u=rwX,go=rX -c . | tar -C "$root/opt/spirula" -xo
 runtime=$root/opt/spirula/lib/runtime
-if ! [ -d "$runtime" ]; then # Only the distribution of a release has one.
+if ! [ -d "$runtime" ]; then # Only the distribution of a release has one, and only its AOT caches fit that runtime.
   "$jdk/bin/java" "$(dirname "$0")/../java/io/spirula/tools/packaging/JavaRuntime.java" "$root/opt/spirula/lib"
+elif [ -d "$home/lib/aot" ]; then
+  # Each cache has 30 to 90 MB, so only the usual programs of a container get theirs. A cache is valid only while the
+  # jars keep their times.
+  install -D -m 644 -t "$root/opt/spirula/lib/aot" "$home"/lib/aot/{spirula-server,radosgw-standalone,ceph}-[0-9]*.aot
 fi
 
 libraries() { # Prints the shared libraries that the given programs need, including the dynamic loader.
   ldd "$@" 2>/dev/null | grep -v ':$' | grep -oE '/[^ ]+\.so[^ ]*' | grep -vF "${work##*/}/" | sort -u
 }
 programs=()
-for p in sh cat dirname readlink sed mkdir rm ls sleep kill ip; do
+for p in sh bash cat cksum dirname env nproc readlink sed mkdir rm ls sleep kill ip; do
   found=$(command -v "$p" || true)
   case $found in /*) programs+=("$found"); cp -L "$found" "$root/bin/$p" ;; esac
 done

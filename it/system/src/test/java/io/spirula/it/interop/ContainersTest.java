@@ -1,6 +1,8 @@
 package io.spirula.it.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -15,6 +17,7 @@ import io.spirula.testing.rados.FreePorts;
 import io.spirula.tools.s3.S3Client;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +29,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @SystemTest
 class ContainersTest {
@@ -139,6 +144,25 @@ class ContainersTest {
                 new Shell(Map.of()).run("docker", "run", "--rm", Docker.IMAGE, "radosgw", "--standalone", "/opt/s3");
         assertThat(start.code()).isEqualTo(1);
         assertThat(start.err()).contains("cannot write to /opt: run 'chown -R 64045:64045'");
+    }
+
+    @ParameterizedTest
+    @Tag(Tier.CI)
+    @CsvSource({
+        "server --help, Spirula",
+        "radosgw --standalone /var/lib/ceph --help, RgwCommand",
+        "ceph --version, CephCommand"
+    })
+    void aRestrictedContainerLoadsItsClassesFromAnAotCache(String command, String mainClass) {
+        assumeTrue(Files.exists(VstartCluster.BIN.resolveSibling("lib/aot")), "the build has trained no AOT caches");
+        Shell.Result run = new Shell(Map.of()).run("bash", "-c", """
+                docker run --rm --memory 1g --read-only --cap-drop ALL \
+                    -e 'SPIRULA_JAVA_OPTS=-XX:AOTMode=on -Xlog:class+load' %s %s
+                """.formatted(Docker.IMAGE, command));
+        assertThat(run.err()).doesNotContain("not found");
+        assertThat(run.out().lines().filter(line -> line.contains("." + mainClass + " source: ")))
+                .singleElement(STRING)
+                .endsWith("shared objects file");
     }
 
     /** Runs a query at one monitor from its own container. */
