@@ -117,6 +117,10 @@ of such a pod, because its volumes may hold the cluster.
 {{- $derived := dict -}}
 {{- with .Values.ingress -}}
   {{- if .s3.virtualHostedBuckets }}{{ $_ := set $derived "rgw_dns_name" .s3.host }}{{ end -}}
+  {{- if .s3.host -}}
+    {{- $scheme := empty .s3.tlsSecret | ternary "http://" "https://" -}}
+    {{- $_ := set $derived "mgr/dashboard/s3_public_url" (print $scheme .s3.host) -}}
+  {{- end -}}
   {{- with .trustedProxies -}}
     {{- $_ := set $derived "rgw_trusted_proxies" (concat (list "127.0.0.0/8" "::1/128") . | join ",") -}}
     {{- $_ := set $derived "rgw_trust_forwarded_https" true -}}

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The body of an upload to the gateway. The JDK's own publisher would change threads for every 16 KiB. */
+/** The body of an upload. The JDK's own publisher would change threads for every 16 KiB. */
 record UploadBody(InputStream stream, long contentLength) implements HttpRequest.BodyPublisher {
     private static final int PIECE_BYTES = 128 << 10;
 

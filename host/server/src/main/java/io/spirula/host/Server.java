@@ -67,7 +67,7 @@ public final class Server {
         peers = host.daemons.peers();
         catchUp = new CatchUp(host.link.membership().host());
         report = new ServerReport(options, out);
-        console = new ConsoleSetup(options.mainEndpoint());
+        console = new ConsoleSetup(options);
     }
 
     /**
@@ -139,6 +139,7 @@ public final class Server {
         report.maintenance(machine.host());
         probes.readiness.notServing("the server is in maintenance");
         host.stopThoseWithoutDisk();
+        console.stop();
         gateway = null;
         listening = null;
         hasMds = false;
@@ -178,6 +179,7 @@ public final class Server {
                 () -> report.update(cluster, host.link, host.agents, listening, strangers(machine)));
         if (isManaged) {
             attempt("set the console up", () -> console.update(cluster, machine, listening));
+            attempt("forward the console", () -> console.forward(cluster.admin(), machine));
         }
         if (!options.hasGateway() && !hasForgottenGateway) {
             attempt("remove this host's gateway", () -> forgetGateway(cluster.admin(), machine.host()));

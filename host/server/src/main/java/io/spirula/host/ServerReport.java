@@ -69,7 +69,7 @@ final class ServerReport {
             }
         }
         lines.add("console      "
-                + (state.isCoordinator(machine.host())
+                + (PoolPlan.layout(state).isPresent()
                         ? ServerOptions.url(options.mainEndpoint(), machine.address(), options.portOfConsole())
                         : "not on this machine, see 'ceph mgr services'"));
         agents.stream()

@@ -14,6 +14,8 @@ import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.console.ConsoleSite;
 import io.spirula.console.OidcLogin;
+import io.spirula.console.forward.ConsoleForwarder;
+import io.spirula.console.forward.ForwardedRequests;
 import io.spirula.console.s3.S3Proxy;
 import io.spirula.mgr.cluster.ClusterView;
 import io.spirula.mgr.cluster.LocalMonitorClient;
@@ -150,7 +152,10 @@ public final class DashboardModule implements ManagerModule {
             Bytes chain = settings.certificate();
             Instant expires = chain == null ? null : new ServerCertificate(chain.utf8(), "").expires();
             deactivate();
-            BlockingHttpPort started = BlockingHttpPort.listen(address, context, api(settings));
+            ConsoleForwarder.yieldPort(address);
+            var api =
+                    new ForwardedRequests(api(settings), () -> store.value(DashboardUserStore.SECRET), reactor.clock());
+            BlockingHttpPort started = BlockingHttpPort.listen(address, context, api);
             server = started;
             applied = settings;
             certificateExpires = expires;

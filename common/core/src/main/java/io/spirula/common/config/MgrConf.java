@@ -64,6 +64,9 @@ public final class MgrConf {
                     "mgr/dashboard/jwt_token_ttl", INT, 28_800)
             .flags("runtime")
             .about("seconds until a token of the management API expires");
+    public static final Setting<String> MGR_DASHBOARD_S3_PUBLIC_URL = ALL.text("mgr/dashboard/s3_public_url", "")
+            .flags("no_mon_update", "startup")
+            .about("in the --conf file of spirula server, the URL of S3 in the links that the console shares");
     public static final Setting<String> MGR_DASHBOARD_SERVER_ADDR = ALL.text("mgr/dashboard/server_addr", "::")
             .flags("runtime")
             .about("address on which the management API listens");

@@ -22,7 +22,7 @@ public record DashboardUserStore(ModuleConfigKeyStore store, Clock clock, Random
     public static final String KEYS = "mgr/dashboard/";
 
     private static final String USERS = KEYS + "accessdb_v2";
-    private static final String SECRET = KEYS + "jwt_secret";
+    public static final String SECRET = KEYS + "jwt_secret";
     private static final String REVOKED = KEYS + "jwt_token_block_list";
     /** The maximum length of the list of revoked tokens, which every request reads. */
     private static final int REVOKED_MAX = 128;

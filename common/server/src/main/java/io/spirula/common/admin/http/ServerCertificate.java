@@ -161,6 +161,19 @@ public record ServerCertificate(String chain, String key) {
                 .toInstant();
     }
 
+    /**
+     * Returns the server's own certificate.
+     *
+     * @throws IOException with a one-line message, if the chain is invalid
+     */
+    public Certificate leaf() throws IOException {
+        try {
+            return certificates()[0];
+        } catch (GeneralSecurityException e) {
+            throw new IOException("the certificate is wrong: " + e.getMessage(), e);
+        }
+    }
+
     private Certificate[] certificates() throws IOException, GeneralSecurityException {
         List<Certificate> all = new ArrayList<>();
         for (Object found : parse(chain, CERTIFICATES, "certificate")) {

@@ -1,0 +1,175 @@
+package io.spirula.console.forward;
+
+import io.spirula.common.admin.http.ApiError;
+import io.spirula.common.admin.http.BlockingHttpPort;
+import io.spirula.common.admin.http.HttpServerRequest;
+import io.spirula.common.admin.http.HttpServerResponse;
+import io.spirula.common.admin.http.ServerCertificate;
+import io.spirula.common.env.Clock;
+import io.spirula.common.http.client.PinnedTrustManager;
+import io.spirula.common.http.client.PooledHttpClient;
+import io.spirula.console.s3.ProxyRoute;
+import io.spirula.console.s3.StreamedExchange;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Listens on the console's port of a server without the active manager, and passes all requests on to that manager.
+ * With TLS, it shows the console's certificate to clients, and accepts only that certificate from the manager.
+ */
+public final class ConsoleForwarder implements BlockingHttpPort.Handler {
+    /** The headers that describe one connection or its framing. */
+    private static final Set<String> NOT_PASSED = Set.of(
+            "connection",
+            "content-length",
+            "date",
+            "expect",
+            "host",
+            "keep-alive",
+            "te",
+            "trailer",
+            "transfer-encoding",
+            "upgrade");
+
+    /** A response up to this size is read at once, so that a slow client holds none of the port's request slots. */
+    private static final long BUFFERED_BYTES_MAX = 1 << 20;
+
+    /** A port belongs to the whole process, whose own manager may become active, so this table does, too. */
+    private static final Map<InetSocketAddress, ConsoleForwarder> OPEN = new HashMap<>();
+
+    private final ActiveConsole target;
+    private final Clock clock;
+    private final BlockingHttpPort port;
+
+    /** Created at the first request, because most servers never get one. */
+    private @Nullable PooledHttpClient client;
+
+    private boolean isClosed;
+
+    private ConsoleForwarder(InetSocketAddress address, @Nullable SSLContext tls, ActiveConsole target, Clock clock)
+            throws IOException {
+        this.target = target;
+        this.clock = clock;
+        port = BlockingHttpPort.listen(address, tls, this);
+    }
+
+    /**
+     * Makes an address of this process forward to a console, unless it does already.
+     *
+     * @throws IOException if the address cannot be bound, or the certificate is invalid. The previous certificate then
+     *     stays, as it does in the manager
+     */
+    public static void forward(InetSocketAddress address, ActiveConsole target, Clock clock) throws IOException {
+        synchronized (OPEN) {
+            ConsoleForwarder current = OPEN.get(address);
+            if (current == null || !current.target.equals(target)) {
+                ServerCertificate certificate = target.certificate();
+                SSLContext tls = certificate == null ? null : certificate.context();
+                yieldPort(address);
+                OPEN.put(address, new ConsoleForwarder(address, tls, target, clock));
+            }
+        }
+    }
+
+    /** Stops the forwarder at an address, if there is one. The port is free when this method returns. */
+    public static void yieldPort(InetSocketAddress address) {
+        synchronized (OPEN) {
+            ConsoleForwarder current = OPEN.remove(address);
+            if (current != null) {
+                current.port.close();
+                current.closeClient();
+            }
+        }
+    }
+
+    private synchronized void closeClient() {
+        isClosed = true;
+        if (client != null) {
+            client.shutdownNow();
+        }
+    }
+
+    private synchronized PooledHttpClient client() throws IOException {
+        if (isClosed) {
+            throw new IOException("the console is moving");
+        }
+        if (client == null) {
+            ServerCertificate certificate = target.certificate();
+            client = new PooledHttpClient(
+                    certificate == null ? null : PinnedTrustManager.context(certificate.leaf()),
+                    Thread::startVirtualThread);
+        }
+        return client;
+    }
+
+    @Override
+    public boolean streamsBody(String method, String path) {
+        return ProxyRoute.streamsBody(method, path);
+    }
+
+    @Override
+    public HttpServerResponse handle(HttpServerRequest request) {
+        if (request.header(ForwardedRequests.HEADER)
+                != null) { // Two servers may each take the other for the active one.
+            throw new ApiError(503, "unavailable", "the console is moving to another server; try again");
+        }
+        try {
+            return response(
+                    request,
+                    StreamedExchange.send(client(), forwarded(request), request.method(), request.body(), request));
+        } catch (IllegalArgumentException e) {
+            throw ApiError.badRequest("the method or a header is not valid");
+        } catch (IOException e) {
+            throw new ApiError(502, "bad_gateway", "the request to the active manager has failed: " + e.getMessage());
+        }
+    }
+
+    private HttpRequest.Builder forwarded(HttpServerRequest request) {
+        String query = request.query().isEmpty() ? "" : "?" + request.query();
+        URI base = target.url();
+        HttpRequest.Builder forwarded = HttpRequest.newBuilder(
+                URI.create(base.getScheme() + "://" + base.getRawAuthority() + request.rawPath() + query));
+        request.headers().forEach((name, values) -> {
+            if (isPassed(name)) {
+                values.forEach(value -> forwarded.header(name, value));
+            }
+        });
+        return forwarded.header(
+                ForwardedRequests.HEADER, ForwardedRequests.header(request, target.secret(), clock.now()));
+    }
+
+    private static HttpServerResponse response(HttpServerRequest request, HttpResponse<InputStream> answer)
+            throws IOException {
+        Map<String, String> headers = new TreeMap<>();
+        answer.headers().map().forEach((name, values) -> {
+            if (isPassed(name)) {
+                headers.put(name, values.getFirst());
+            }
+        });
+        long length = answer.headers().firstValueAsLong("content-length").orElse(-1);
+        if (length >= 0 && length <= BUFFERED_BYTES_MAX && !request.method().equals("HEAD")) {
+            try (InputStream body = answer.body()) {
+                return new HttpServerResponse(answer.statusCode(), headers, body.readAllBytes());
+            }
+        }
+        if (length >= 0) {
+            headers.put("content-length", Long.toString(length));
+        }
+        return new HttpServerResponse(answer.statusCode(), headers, new byte[0], answer.body());
+    }
+
+    private static boolean isPassed(String header) {
+        return !NOT_PASSED.contains(header.toLowerCase(Locale.ROOT));
+    }
+}
