@@ -2,6 +2,7 @@
 # The entry point of Spirula's container image. `mon NAME` and `osd ID` create the daemon's store on the first start, and
 # then exec the daemon. Any other arguments run a command of bin/.
 # Without arguments, it runs `spirula server` on the image's volume; `server ARGUMENT...` gives that other disks.
+# `ready [PORT]` asks the probe port of the running server whether it is ready, and prints the answer. It starts no JVM.
 # A daemon reads /etc/ceph/ceph.conf and keeps its data in /var/lib/ceph.
 set -eu
 home=$(dirname "$(dirname "$(readlink -f "$0")")")
@@ -48,6 +49,14 @@ case ${1:-} in
   '')
     require_writable /var/lib/ceph/server
     exec "$home/bin/spirula" server /var/lib/ceph/server
+    ;;
+  ready)
+    # shellcheck disable=SC2016 # Only bash can connect to a port, and expands the variables.
+    exec bash -ec 'exec 3<> "/dev/tcp/127.0.0.1/$1"
+      printf "GET /readyz HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n" >&3
+      read -r -t 10 _ status _ <&3
+      sed "1,/^\r$/d" <&3
+      [ "$status" = 200 ]' ready "${2:-7490}"
     ;;
   server | token | replace-disk | change-layout | recover) exec "$home/bin/spirula" "$@" ;;
   *)

@@ -66,7 +66,7 @@ class ReleaseFilesTest {
     }
 
     @Test
-    void theChartHasTheVersionOfTheReleaseAndRunsItsImage() throws IOException {
+    void theChartHasTheVersionOfTheReleaseAndLikeTheComposeFileRunsItsImage() throws IOException {
         String chart = ReleaseDirectory.file("spirula-" + version() + ".tgz").toString();
         String helm = InstalledPrograms.fromConda("helm").toString();
         String image = new ObjectMapper()
@@ -76,6 +76,7 @@ class ReleaseFilesTest {
         assertThat(shell("'%s' show chart '%s'".formatted(helm, chart))).contains("version: " + version());
         assertThat(shell("'%s' template '%s' | sed -n 's/^ *image: //p'".formatted(helm, chart)))
                 .containsOnly('"' + image + '"');
+        assertThat(ReleaseDirectory.file("compose.yaml")).content().contains("  image: " + image + "\n");
     }
 
     @Test

@@ -25,6 +25,7 @@ import java.util.Locale;
 final class PackageBuilder {
     private static final String HOME = "usr/lib/spirula";
     private static final String CHART = "tools/packaging/helm/spirula";
+    private static final String COMPOSE_FILE = "tools/packaging/compose.yaml";
     private static final List<String> COMMANDS_OF_CEPH_COMMON = List.of("ceph", "rados", "radosgw-admin", "rbd");
 
     private final Pom project;
@@ -114,6 +115,12 @@ final class PackageBuilder {
         } finally {
             run("rm", "-rf", root.toString());
         }
+    }
+
+    /** Writes the Compose file, with the name of this release's image. */
+    void composeFile() throws IOException {
+        Path file = Files.copy(project.directory().resolve(COMPOSE_FILE), output.resolve("compose.yaml"));
+        setYamlValue(file, "  image", imageRepository() + ":" + version);
     }
 
     /** Replaces the value in the only line that starts with a key, and keeps the file's comments. */

@@ -43,6 +43,7 @@ public final class Release {
         packages.debian();
         Progress.report("packing the Helm chart");
         packages.chart();
+        packages.composeFile();
         Progress.report("writing the container image and the SBOMs");
         Sbom sbom = new Sbom(project, addresses);
         sbom.addDistribution(home);
