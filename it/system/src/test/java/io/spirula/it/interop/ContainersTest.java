@@ -154,7 +154,9 @@ class ContainersTest {
         "ceph --version, CephCommand"
     })
     void aRestrictedContainerLoadsItsClassesFromAnAotCache(String command, String mainClass) {
-        assumeTrue(Files.exists(VstartCluster.BIN.resolveSibling("lib/aot")), "the build has trained no AOT caches");
+        Path lib = VstartCluster.BIN.resolveSibling("lib");
+        assumeTrue(Files.exists(lib.resolve("aot")), "the build has trained no AOT caches");
+        assumeTrue(Files.exists(lib.resolve("runtime")), "the AOT caches are for another runtime");
         Shell.Result run = new Shell(Map.of()).run("bash", "-c", """
                 docker run --rm --memory 1g --read-only --cap-drop ALL \
                     -e 'SPIRULA_JAVA_OPTS=-XX:AOTMode=on -Xlog:class+load' %s %s
