@@ -100,6 +100,15 @@ public record JoinToken(Uuid fsid, Instant expiry, CryptoKey key, String monHost
         }
     }
 
+    /**
+     * Connects with the servers' key, which has all rights.
+     *
+     * @throws RadosException if the monitors do not answer, or refuse the token
+     */
+    public Rados connect() {
+        return ClusterAdmin.client(Membership.CLIENT, redeem(), monHost).connect();
+    }
+
     /** Leaves out the key. */
     @Override
     public String toString() {

@@ -3,19 +3,14 @@ package io.spirula.tools.csi;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.ConfigValueParser;
-import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
 import io.spirula.host.JoinToken;
-import io.spirula.host.disk.Membership;
 import io.spirula.host.peer.ClusterSecret;
 import io.spirula.host.peer.Peer;
 import io.spirula.host.peer.PeerOptions;
 import io.spirula.host.peer.PeerProtocol;
-import io.spirula.host.plan.ClusterCommand;
-import io.spirula.host.plan.ClusterState;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
-import io.spirula.mon.auth.JoinKeyNames;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +27,6 @@ import picocli.CommandLine.Option;
         description = "Create the pools, file system and users for ceph-csi. The Helm chart runs this command.",
         footer = "spirula setup-csi --peers host1,host2,host3 --rbd --cephfs")
 public final class SetupCsiCommand implements Callable<Integer> {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
     @Option(
@@ -105,37 +99,11 @@ public final class SetupCsiCommand implements Callable<Integer> {
         List<String> failures = new ArrayList<>();
         for (Peer server : servers) {
             try {
-                return connect(JoinToken.decode(protocol.token(server)));
+                return JoinToken.decode(protocol.token(server)).connect();
             } catch (IOException e) {
                 failures.add(server.host() + " " + e.getMessage());
             }
         }
         throw RadosException.of(Errno.EAGAIN, String.join(", ", failures));
-    }
-
-    /** Returns a session with the servers' key, which is all that a token may read. */
-    private static Rados connect(JoinToken token) {
-        try (Rados guest =
-                connect(token, JoinKeyNames.until(token.expiry()), token.key().toBase64())) {
-            String command = ClusterCommand.of("auth get-key", "entity", Membership.CLIENT.toString())
-                    .json();
-            return connect(
-                    token,
-                    Membership.CLIENT,
-                    ClusterState.parse(guest.monCommand(command)).path("key").asText());
-        }
-    }
-
-    private static Rados connect(JoinToken token, EntityName name, String key) {
-        return Rados.builder()
-                .isolated()
-                .name(name.toString())
-                .key(key)
-                .monHost(token.monHost())
-                .option("auth_client_required", "cephx")
-                .option("ms_mon_client_mode", "secure")
-                .option("rados_mon_op_timeout", Long.toString(TIMEOUT.toSeconds()))
-                .connectTimeout(TIMEOUT)
-                .connect();
     }
 }
