@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.spirula.it.guide.GuidePage;
 import io.spirula.it.interop.Await;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.UpstreamCeph;
@@ -41,10 +42,11 @@ class KubernetesTest {
     }
 
     private static final String NAMESPACE = "lifecycle";
-    private static final String SERVERS = "apps.kubernetes.io/pod-index";
+    private static final String SERVERS = "app.kubernetes.io/component=server";
     private static final String KEYS = "kubectl get secret spirula -o jsonpath={.data}";
 
     private final Path work;
+    private final GuidePage guide;
     private final KubernetesLab lab;
     private long stepStartNanos = System.nanoTime();
 
@@ -52,6 +54,7 @@ class KubernetesTest {
         Prerequisites.installed("python3-boto3", "/usr/lib/python3/dist-packages/boto3");
         UpstreamCeph.require();
         this.work = work;
+        guide = new GuidePage("operate/kubernetes.md", work);
         lab = KubernetesLab.require(NAMESPACE, work);
     }
 
@@ -63,8 +66,7 @@ class KubernetesTest {
     @Test
     void noStepLosesAnAcknowledgedWrite() throws IOException {
         try {
-            install(1);
-            lab.output("helm test spirula --logs --timeout 8m");
+            follow("Installing", 0);
             runSteps();
         } catch (AssertionError e) {
             throw new AssertionError(e.getMessage() + "\n" + lab.describe(), e);
@@ -107,16 +109,24 @@ class KubernetesTest {
         }
     }
 
-    private void install(int replicas) {
-        lab.output("helm install spirula $CHART --wait --timeout 8m --set replicas=%d %s"
-                .formatted(replicas, lab.imageOptions()));
+    /** Runs a block of the guide. */
+    private void follow(String heading, int block) {
+        run(guide.blocks(heading).get(block));
     }
 
-    private void grow() throws IOException {
-        scale(3);
+    /** Runs commands, in which an installation takes the current image. Its JVMs spare the optimizing compiler. */
+    private void run(String commands) {
+        String java = "extraEnv[0].name=SPIRULA_JAVA_OPTS,extraEnv[0].value=-XX:TieredStopAtLevel=1";
+        lab.output(commands.replace("helm install", "helm install %s --set '%s'".formatted(lab.imageOptions(), java)));
+    }
+
+    private void grow() {
+        follow("Growing", 0);
+        awaitHealth(3);
+        List<JsonNode> rules = json("osd crush rule dump").findParents("rule_id");
         for (JsonNode pool : json("osd pool ls detail")) {
             assertThat(pool.get("size").asInt()).as("copies of %s", pool).isEqualTo(3);
-            JsonNode rule = json("osd crush rule dump").findParents("rule_id").stream()
+            JsonNode rule = rules.stream()
                     .filter(candidate -> candidate.get("rule_id").equals(pool.get("crush_rule")))
                     .findFirst()
                     .orElseThrow();
@@ -127,8 +137,7 @@ class KubernetesTest {
 
     private void rollingUpgrade() throws IOException {
         try (ReadinessWatch watch = new ReadinessWatch(lab, SERVERS, work.resolve("readiness"))) {
-            upgrade("--set 'extraEnv[0].name=UPGRADED,extraEnv[0].value=yes'");
-            lab.output("kubectl rollout status statefulset/spirula");
+            run(guide.blocks("Upgrading").getFirst().replace("helm upgrade", "helm upgrade --set podLabels.new=yes"));
             assertThat(watch.unreadyPods())
                     .containsExactly(Set.of("spirula-2"), Set.of("spirula-1"), Set.of("spirula-0"));
         }
@@ -168,9 +177,8 @@ class KubernetesTest {
 
     private void reinstall() {
         List<String> before = serviceAddresses();
-        lab.output("helm uninstall spirula --wait --cascade foreground");
-        assertThat(lab.output("kubectl get pods,services -o name")).doesNotContainPattern("spirula(-\\d)?\n");
-        install(3);
+        follow("Uninstalling", 0);
+        follow("Uninstalling", 1);
         assertThat(serviceAddresses()).hasSameSizeAs(before).isNotEqualTo(before);
         awaitHealth(3);
     }
@@ -183,7 +191,7 @@ class KubernetesTest {
     private void loseFirstVolumes() {
         String volume = "kubectl get pvc disk0-spirula-0 -o jsonpath={.spec.volumeName}";
         String before = lab.output(volume);
-        lab.output("kubectl delete pvc disk0-spirula-0 --wait=false; kubectl delete pod spirula-0");
+        follow("Replacing a lost volume", 0);
         awaitHealth(3);
         assertThat(lab.output(volume)).isNotEqualTo(before);
     }
@@ -199,7 +207,9 @@ class KubernetesTest {
     }
 
     private void removePod() {
+        follow("Removing a pod", 0);
         awaitHealth(3);
+        assertThat(lab.output("kubectl get pods,pvc,services,configmaps -o yaml")).doesNotContain("spirula-3");
     }
 
     private void scale(int replicas) {
@@ -208,7 +218,7 @@ class KubernetesTest {
     }
 
     private void upgrade(String options) {
-        lab.output("helm upgrade spirula $CHART --reuse-values " + options);
+        lab.output("helm upgrade spirula $CHART --reset-then-reuse-values " + options);
     }
 
     /** Waits until the pods are ready, each is a host with one OSD, and the only warning is about the single node. */
