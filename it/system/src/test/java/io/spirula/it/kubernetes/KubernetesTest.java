@@ -241,7 +241,11 @@ class KubernetesTest {
             return false;
         }
         JsonNode status = parse(text);
-        Set<String> expected = pods == 1 ? Set.of("POOL_NO_REDUNDANCY") : Set.of("NODE_REDUNDANCY");
+        // A busy machine delays heartbeats, and the warning about them lasts for 15 minutes.
+        Set<String> expected = Set.of(
+                pods == 1 ? "POOL_NO_REDUNDANCY" : "NODE_REDUNDANCY",
+                "OSD_SLOW_PING_TIME_BACK",
+                "OSD_SLOW_PING_TIME_FRONT");
         return status.at("/health/checks").properties().stream().allMatch(check -> expected.contains(check.getKey()))
                 && status.at("/osdmap/num_osds").asInt() == pods
                 && status.at("/osdmap/num_up_osds").asInt() == pods
