@@ -324,6 +324,11 @@ public final class GatewayServer implements AutoCloseable {
         return frontend.port();
     }
 
+    /** Takes no further S3 requests. The result completes when those in flight have been answered. */
+    CompletableFuture<Void> drain() {
+        return CompletableFuture.allOf(frontends.stream().map(HttpServer::drain).toArray(CompletableFuture<?>[]::new));
+    }
+
     /** Returns the earliest end of the certificates that are served, or nothing without TLS. */
     Optional<Instant> certificateExpires() {
         return certificates.stream().map(TlsCertificate::expires).min(Instant::compareTo);

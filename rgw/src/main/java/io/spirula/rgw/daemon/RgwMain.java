@@ -113,6 +113,9 @@ public final class RgwMain {
     private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration STORE_TIMEOUT = Duration.ofSeconds(60);
 
+    /** The time for the requests in flight at a stop. An SDK does not repeat a download that breaks off. */
+    private static final Duration DRAIN_TIME = Duration.ofSeconds(2);
+
     /** The time for the last writes. A process of its own ends sooner after a signal. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(12);
 
@@ -463,6 +466,7 @@ public final class RgwMain {
             }
             program.awaitStop(config, reactors.toArray(NettyReactor[]::new));
             program.rethrow();
+            await(gateway.drain().completeOnTimeout(null, DRAIN_TIME.toMillis(), TimeUnit.MILLISECONDS));
             await(CompletableFuture.allOf().thenComposeAsync(unused -> gateway.flushUsage(), reactor), STOP_TIMEOUT);
         }
     }

@@ -118,6 +118,31 @@ class S3HttpServiceTest {
     }
 
     @Test
+    void aDrainClosesIdleConnectionsAndAnswersTheRequestInFlight() throws Exception {
+        CountDownLatch arrived = new CountDownLatch(1);
+        CompletableFuture<Response> response = new CompletableFuture<>();
+        listenWith(HttpServer.Limits.DEFAULT, _ -> {
+            arrived.countDown();
+            return response;
+        });
+        try (Socket idle = connect();
+                Socket busy = connect()) {
+            busy.getOutputStream().write("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1));
+            assertThat(arrived.await(PATIENCE_MS, TimeUnit.MILLISECONDS)).isTrue();
+
+            CompletableFuture<Void> drained = frontend.drain();
+
+            assertThat(idle.getInputStream().read()).isEqualTo(-1);
+            assertThat(drained).isNotDone();
+            reactor.execute(() -> response.complete(Response.of(200)));
+            assertThat(new String(busy.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1))
+                    .startsWith("HTTP/1.1 200")
+                    .containsIgnoringCase("connection: close");
+            drained.get(PATIENCE_MS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    @Test
     void aLentBufferIsSentAndGivenBack() throws Exception {
         Bytes text = Bytes.of("0123456789".repeat(100_000));
         ByteBuffer buffer =

@@ -317,6 +317,14 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
         isClosing = true;
     }
 
+    /** Ends the connection now, or after the response if a request is in flight. */
+    void closeWhenIdle(ChannelHandlerContext context) {
+        isClosing = true;
+        if (body == null) {
+            NettyChannels.close(context);
+        }
+    }
+
     /** Returns the number of request heads and body chunks decoded on this connection so far. */
     long decodedParts() {
         return decodedParts;

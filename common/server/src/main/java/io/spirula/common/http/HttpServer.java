@@ -19,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Listens on an address, and serves each connection on one of several reactors. */
@@ -129,6 +130,26 @@ public final class HttpServer implements AutoCloseable {
     /** Returns the port, which the system chose if the address had port 0. */
     public int port() {
         return ((InetSocketAddress) listener.localAddress()).getPort();
+    }
+
+    /**
+     * Stops listening, and closes each connection as soon as it has no request in flight. No reactor may call this.
+     *
+     * @return completes when all connections are closed; a client can delay that without limit
+     */
+    public CompletableFuture<Void> drain() {
+        listener.close().syncUninterruptibly();
+        for (Channel channel : connections) {
+            channel.eventLoop().execute(() -> {
+                ChannelHandlerContext context = channel.pipeline().context(HttpConnection.class);
+                if (context != null) {
+                    ((HttpConnection) context.handler()).closeWhenIdle(context);
+                }
+            });
+        }
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+        connections.newCloseFuture().addListener(_ -> closed.complete(null));
+        return closed;
     }
 
     /** Stops listening and closes all connections. */
