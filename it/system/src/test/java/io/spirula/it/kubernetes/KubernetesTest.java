@@ -51,7 +51,7 @@ class KubernetesTest {
     private long stepStartNanos = System.nanoTime();
 
     KubernetesTest(@TempDir Path work) throws IOException {
-        Prerequisites.installed("python3-boto3", "/usr/lib/python3/dist-packages/boto3");
+        Prerequisites.installed("python3-boto3 jq curl", "/usr/lib/python3/dist-packages/boto3", "jq", "curl");
         UpstreamCeph.require();
         this.work = work;
         guide = new GuidePage("operate/kubernetes.md", work);
@@ -117,7 +117,8 @@ class KubernetesTest {
     /** Runs commands, in which an installation takes the current image. Its JVMs spare the optimizing compiler. */
     private void run(String commands) {
         String java = "extraEnv[0].name=SPIRULA_JAVA_OPTS,extraEnv[0].value=-XX:TieredStopAtLevel=1";
-        lab.output(commands.replace("helm install", "helm install %s --set '%s'".formatted(lab.imageOptions(), java)));
+        String install = "helm install %s --set '%s'".formatted(lab.imageOptions(), java);
+        lab.output(commands.replace("helm install", install).replaceAll("helm \\w+", "$0 --timeout 8m"));
     }
 
     private void grow() {
@@ -249,7 +250,7 @@ class KubernetesTest {
         return status.at("/health/checks").properties().stream().allMatch(check -> expected.contains(check.getKey()))
                 && status.at("/osdmap/num_osds").asInt() == pods
                 && status.at("/osdmap/num_up_osds").asInt() == pods
-                && status.at("/quorum").size() == Math.min(pods, 3)
+                && status.at("/quorum").size() == pods
                 && status.at("/pgmap/pgs_by_state")
                         .findValuesAsText("state_name")
                         .equals(List.of("active+clean"));
