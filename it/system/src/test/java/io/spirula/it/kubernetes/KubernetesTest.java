@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -180,13 +181,15 @@ class KubernetesTest {
         List<String> before = serviceAddresses();
         follow("Uninstalling", 0);
         follow("Uninstalling", 1);
-        assertThat(serviceAddresses()).hasSameSizeAs(before).isNotEqualTo(before);
+        assertThat(serviceAddresses()).hasSameSizeAs(before).doesNotContainAnyElementsOf(before);
         awaitHealth(3);
     }
 
     private List<String> serviceAddresses() {
-        return List.of(
-                lab.output("kubectl get services -o jsonpath={..clusterIP}").split(" ", -1));
+        return Stream.of(lab.output("kubectl get services -o jsonpath={..clusterIP}")
+                        .split(" ", -1))
+                .filter(address -> !address.equals("None"))
+                .toList();
     }
 
     private void loseFirstVolumes() {
@@ -210,7 +213,8 @@ class KubernetesTest {
     private void removePod() {
         follow("Removing a pod", 0);
         awaitHealth(3);
-        assertThat(lab.output("kubectl get pods,pvc,services,configmaps -o yaml")).doesNotContain("spirula-3");
+        assertThat(lab.output("kubectl get pods,pvc,services,configmaps -o yaml"))
+                .doesNotContain("spirula-3");
     }
 
     private void scale(int replicas) {
