@@ -1,5 +1,6 @@
 package io.spirula.host;
 
+import java.net.InetAddress;
 import io.spirula.common.config.ConfigException;
 import io.spirula.host.disk.DiskSet;
 import io.spirula.host.disk.Membership;
@@ -39,9 +40,9 @@ final class PeerStartup {
      *
      * @throws ConfigException if the server must not start
      */
-    Optional<Membership> prepare(boolean mayCreate, Pause pause) throws IOException, InterruptedException {
+    Optional<Membership> prepare(boolean mayBeEmpty, Pause pause) throws IOException, InterruptedException {
         ServerStartup startup = new ServerStartup(options, disks, out);
-        Optional<Membership> known = startup.check(mayCreate);
+        Optional<Membership> known = startup.check(mayBeEmpty);
         known.ifPresent(this::requireOwnDisks);
         probes.setEmpty(known.isEmpty());
         do {
@@ -51,6 +52,7 @@ final class PeerStartup {
                 continue;
             }
             HostNetwork.Addresses addresses = HostNetwork.named(options.address(), peers.ownAddresses());
+            requireReachable(addresses);
             Optional<Membership> membership = known.isPresent()
                     ? Optional.of(startup.resumeAt(known.get(), addresses))
                     : form(startup, addresses);
@@ -61,6 +63,14 @@ final class PeerStartup {
             }
         } while (pause.await());
         return Optional.empty();
+    }
+
+    /** Refuses the loopback address that {@code /etc/hosts} often gives a machine's own name. */
+    private void requireReachable(HostNetwork.Addresses addresses) {
+        if (InetAddress.ofLiteral(addresses.ofMonitors()).isLoopbackAddress() && peers.hasRemotePeer()) {
+            throw new ConfigException("this server's name has the address " + addresses.ofMonitors()
+                    + ", which its peers cannot reach: correct /etc/hosts");
+        }
     }
 
     /** Keeps the copy of another server's disks from running beside the original. */
@@ -78,6 +88,9 @@ final class PeerStartup {
         switch (view.formation()) {
             case PeerView.Formation.Wait(String why) -> waitBecause(why);
             case PeerView.Formation.Create _ -> {
+                if (!options.mayCreate()) {
+                    throw new ConfigException("no server has a cluster, and --if-empty is 'fail': are the disks mounted?");
+                }
                 probes.setEmpty(false);
                 return Optional.of(startup.create(view.self(), addresses));
             }

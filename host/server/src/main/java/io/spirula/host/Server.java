@@ -82,11 +82,10 @@ public final class Server {
                 ServerProbes probes = new ServerProbes(options.probePort(), peers)) {
             for (boolean isFirst = true; ; isFirst = false) {
                 DiskSet disks = DiskSet.examine(options.directories());
-                boolean mayCreate = isFirst && options.mayCreate();
                 Optional<Membership> membership = peers == null
-                        ? Optional.of(new ServerStartup(options, disks, out).prepare(mayCreate))
+                        ? Optional.of(new ServerStartup(options, disks, out).prepare(isFirst && options.mayCreate()))
                         : new PeerStartup(options, disks, peers, probes, out)
-                                .prepare(mayCreate, () -> RunningHost.pause(process, PEER_PERIOD));
+                                .prepare(isFirst, () -> RunningHost.pause(process, PEER_PERIOD));
                 if (membership.isEmpty()) {
                     return;
                 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param monitorPort the first port for monitors; null to keep it, or to derive it from the port of S3
  * @param address the address for RADOS; null to keep or choose one
  * @param layout the layout of a new cluster; null for the default
- * @param mayCreate whether empty disks may become a new cluster
+ * @param mayCreate whether empty disks may become a new cluster; among peers, they may join one in any case
  * @param rootKey the key of the S3 root; null to keep or generate one
  * @param probePort the port for probes and peers; null if there is none
  * @param peers null unless the servers find each other by their names

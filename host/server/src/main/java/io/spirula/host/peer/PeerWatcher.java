@@ -1,5 +1,7 @@
 package io.spirula.host.peer;
 
+import io.spirula.common.msgr.LocalAddresses;
+import java.net.InetSocketAddress;
 import io.spirula.common.config.ConfigException;
 import io.spirula.host.disk.DiskSet;
 import java.io.IOException;
@@ -130,6 +132,14 @@ public final class PeerWatcher implements AutoCloseable {
     /** Returns the addresses that this server's name has had last. There are none until it has resolved once. */
     public List<InetAddress> ownAddresses() {
         return ownAddresses;
+    }
+
+    /** Returns whether the name of a server has an address outside of this machine. Waits for the DNS. */
+    public boolean hasRemotePeer() {
+        return peers.stream().anyMatch(peer -> {
+            InetAddress address = new InetSocketAddress(peer.name(), peer.port()).getAddress();
+            return address != null && !LocalAddresses.contains(address);
+        });
     }
 
     /** Returns the reason why {@link #ownAddresses} is empty. */

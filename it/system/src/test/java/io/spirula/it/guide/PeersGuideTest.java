@@ -1,6 +1,7 @@
 package io.spirula.it.guide;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.contentOf;
 
 import io.spirula.common.encoding.Bytes;
@@ -152,19 +153,19 @@ class PeersGuideTest {
     }
 
     private void awaitAnswer(int server, String path, String part) {
-        Await.that(
-                "s" + server + " answers " + part,
-                PATIENCE,
-                () -> probe(server, path),
-                answer -> answer.contains(part));
+        assertThatCode(() -> Await.that("s" + server + " answers " + part, PATIENCE, () -> probe(server, path), answer -> answer.contains(part)))
+                .as(this::logs)
+                .doesNotThrowAnyException();
+    }
+
+    private String logs() {
+        return servers.keySet().stream()
+                .map(server -> contentOf(temp.resolve(server + ".log").toFile()))
+                .collect(Collectors.joining("\n"));
     }
 
     private String probe(int server, String path) {
-        assertThat(servers.values())
-                .as(() -> servers.keySet().stream()
-                        .map(i -> contentOf(temp.resolve(i + ".log").toFile()))
-                        .collect(Collectors.joining("\n")))
-                .anyMatch(process -> process == servers.get(server) && process.isAlive());
+        assertThat(Objects.requireNonNull(servers.get(server)).isAlive()).as("s%d runs", server).isTrue();
         try {
             var connection = (HttpURLConnection) URI.create("http://127.0.0.1:" + (port(server) + 10) + path)
                     .toURL()
