@@ -33,7 +33,7 @@ resources:
 # 'helm template' and Argo CD never generate keys, so they need a Secret of yours.
 existingSecret: ""
 
-# With "fail", a pod whose volumes are all empty does not start, and so never creates a new cluster.
+# With "fail", pods with empty volumes join a cluster, but never create one.
 ifEmpty: create
 
 # Encrypts the cluster's keys on the volumes.

@@ -24,6 +24,7 @@ import io.spirula.host.disk.Membership;
 import io.spirula.host.peer.PeerWatcher;
 import io.spirula.host.plan.ClusterState;
 import io.spirula.host.plan.KnownDisk;
+import io.spirula.host.plan.NodePlan;
 import io.spirula.host.setup.NewOsd;
 import io.spirula.mds.daemon.MdsMain;
 import io.spirula.mgr.daemon.MgrDaemon;
@@ -179,7 +180,8 @@ record HostDaemons(
     Supervisor startOsd(DiskDirectory disk, DiskLabel label, ClusterState state) {
         // The NodePlan may have given the OSD the host of another server.
         Map<String, String> place =
-                node().isPresent() && !state.hostOf(label.osd()).isEmpty()
+                NodePlan.knowsNodeOf(state, label.membership().host())
+                                && !state.hostOf(label.osd()).isEmpty()
                         ? Map.of("osd_crush_update_on_start", "false")
                         : Map.of();
         return host().start(
@@ -188,11 +190,12 @@ record HostDaemons(
     }
 
     /** Starts the gateway. If all endpoints have TLS, the console gets one on loopback, which needs no host name. */
-    Supervisor startGateway(ClusterAdmin admin, Consumer<RgwMain.Started> started) {
+    Supervisor startGateway(ClusterAdmin admin, Consumer<RgwMain.@Nullable Started> started) {
         EntityName name = EntityName.client("rgw." + membership.get().host());
         boolean hasPlain = options.endpoints().stream().anyMatch(endpoint -> endpoint.certificates() == null);
         String frontends = options.frontends() + (hasPlain ? "" : " endpoint=127.0.0.1:0");
         return host().startClient(name, RgwMain.USER_ERRORS, owner -> {
+            started.accept(null); // An earlier run may have failed.
             Config config =
                     withoutDisk(name, admin.key(name, EntityAuth.RGW_CAPS)).with(Map.of("rgw_frontends", frontends));
             // Any of the peers may be the first to start its gateway, and all have the same keys.

@@ -1,6 +1,5 @@
 package io.spirula.host;
 
-import java.net.InetAddress;
 import io.spirula.common.config.ConfigException;
 import io.spirula.host.disk.DiskSet;
 import io.spirula.host.disk.Membership;
@@ -10,6 +9,7 @@ import io.spirula.host.peer.PeerWatcher;
 import io.spirula.librados.RadosException;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.InetAddress;
 import java.util.Optional;
 
 /** Prepares the disks of a server that has {@code --peers}. It waits for the DNS and for the other servers. */
@@ -25,7 +25,8 @@ final class PeerStartup {
     private final ServerProbes probes;
     private final PrintStream out;
     private String reason = "";
-    private int rounds;
+    private int waits;
+    private int joinAttempts;
 
     PeerStartup(ServerOptions options, DiskSet disks, PeerWatcher peers, ServerProbes probes, PrintStream out) {
         this.options = options;
@@ -89,13 +90,14 @@ final class PeerStartup {
             case PeerView.Formation.Wait(String why) -> waitBecause(why);
             case PeerView.Formation.Create _ -> {
                 if (!options.mayCreate()) {
-                    throw new ConfigException("no server has a cluster, and --if-empty is 'fail': are the disks mounted?");
+                    throw new ConfigException(
+                            "no server has a cluster, and --if-empty is 'fail': are the disks mounted?");
                 }
                 probes.setEmpty(false);
                 return Optional.of(startup.create(view.self(), addresses));
             }
             case PeerView.Formation.Join(var members) -> {
-                Peer member = members.get(rounds % members.size());
+                Peer member = members.get(joinAttempts++ % members.size());
                 JoinToken token;
                 try {
                     token = JoinToken.decode(peers.protocol().token(member));
@@ -118,7 +120,7 @@ final class PeerStartup {
     private void waitBecause(String why) {
         probes.readiness.notServing(why);
         // The first answers take a moment.
-        if (++rounds > 5 && !why.equals(reason)) {
+        if (++waits > 5 && !why.equals(reason)) {
             reason = why;
             out.println("waiting      " + why);
         }

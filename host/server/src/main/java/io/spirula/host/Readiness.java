@@ -31,7 +31,7 @@ final class Readiness {
     /** Notes that the server has reached a quorum, and takes clients. */
     synchronized void serving() {
         servingUntilNanos = nanos.getAsLong() + WITHOUT_QUORUM.toNanos();
-        obstacle = "the monitors answer too slowly";
+        obstacle = "the server has not heard from the monitors for a while";
     }
 
     /** Notes why no quorum answers. */

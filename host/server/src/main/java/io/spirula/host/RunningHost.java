@@ -12,6 +12,7 @@ import io.spirula.host.peer.PeerWatcher;
 import io.spirula.host.plan.ClusterCommand;
 import io.spirula.host.plan.ClusterState;
 import io.spirula.host.plan.KnownDisk;
+import io.spirula.host.plan.NodePlan;
 import io.spirula.librados.RadosException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -181,7 +183,11 @@ final class RunningHost {
             polls--;
         }
         List<String> present = presentMonitors();
-        String monHost = present.isEmpty() ? link.membership().monHost() : String.join(",", present);
+        // While no peer answers, the last known addresses are the only way to the other servers' monitors.
+        Stream<String> known = ownMonitors().containsAll(present)
+                ? Stream.of(link.membership().monHost().split(","))
+                : Stream.empty();
+        String monHost = Stream.concat(present.stream(), known).distinct().collect(Collectors.joining(","));
         return await(ClusterAdmin.client(Membership.CLIENT, key, monHost).connectAsync())
                 .map(ClusterAdmin::new);
     }
@@ -193,13 +199,15 @@ final class RunningHost {
     /** Spares the PGs the wait for the OSDs of a process that was killed. This one has started none yet. */
     private void markFormerOsdsDown(ClusterAdmin session) {
         ClusterState state = session.state();
+        boolean hasPeers =
+                peers != null || NodePlan.knowsNodeOf(state, link.membership().host());
         List<String> former = new ArrayList<>();
         for (KnownDisk disk : state.disks()) {
             if (disk.host().equals(link.membership().host()) && state.map().isUp(disk.osd())) {
                 EntityAddr address = state.map().osd(disk.osd()).client().front();
                 boolean isHere = HostNetwork.isOwn(address.host());
                 // Among peers, the name tells the server, and another one may have got the old address.
-                boolean answers = (isHere || peers == null) && HostNetwork.answers(address);
+                boolean answers = (isHere || !hasPeers) && HostNetwork.answers(address);
                 if (answers && !isHere) {
                     throw new ConfigException("these disks belong to the host " + disk.host() + ", which runs at "
                             + address.host() + ": put them into that machine, or stop its server");
@@ -207,7 +215,7 @@ final class RunningHost {
                 // This process has locked the disk. What answers may be a manager that has taken the port.
                 boolean isLocked = disks.labels().values().stream()
                         .anyMatch(label -> label.uuid().equals(disk.uuid()));
-                if (isHere && !answers || isLocked && (isHere || peers != null)) {
+                if (isHere && !answers || isLocked && (isHere || hasPeers)) {
                     former.add(Integer.toString(disk.osd()));
                 }
             }

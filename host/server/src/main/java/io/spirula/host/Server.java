@@ -18,6 +18,7 @@ import io.spirula.host.plan.MonitorPlan;
 import io.spirula.host.plan.NodePlan;
 import io.spirula.host.plan.PoolPlan;
 import io.spirula.host.plan.SupersededDisk;
+import io.spirula.librados.RadosException;
 import io.spirula.rgw.daemon.RgwMain;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -80,16 +82,16 @@ public final class Server {
         new HostMemory(process.heapBytes(), options.directories().size()).requireEnough();
         try (PeerWatcher peers = options.peers() == null ? null : new PeerWatcher(options.peers());
                 ServerProbes probes = new ServerProbes(options.probePort(), peers)) {
-            for (boolean isFirst = true; ; isFirst = false) {
+            for (boolean isFirstRun = true; ; isFirstRun = false) {
                 DiskSet disks = DiskSet.examine(options.directories());
                 Optional<Membership> membership = peers == null
-                        ? Optional.of(new ServerStartup(options, disks, out).prepare(isFirst && options.mayCreate()))
+                        ? Optional.of(new ServerStartup(options, disks, out).prepare(isFirstRun && options.mayCreate()))
                         : new PeerStartup(options, disks, peers, probes, out)
-                                .prepare(isFirst, () -> RunningHost.pause(process, PEER_PERIOD));
+                                .prepare(isFirstRun, () -> RunningHost.pause(process, PEER_PERIOD));
                 if (membership.isEmpty()) {
                     return;
                 }
-                RunningHost host = new RunningHost(process, options, disks, membership.get(), isFirst, peers, log);
+                RunningHost host = new RunningHost(process, options, disks, membership.get(), isFirstRun, peers, log);
                 probes.setHost(host);
                 try {
                     if (!new Server(options, host, probes, out).serve()) {
@@ -190,13 +192,13 @@ public final class Server {
         }
     }
 
-    /** Completes a new cluster, or waits for its creator. Among peers, the first write already has all its copies. */
+    /** Completes a new cluster, or waits for its creator. Among peers, the pools wait for all servers. */
     private void createPools(ClusterLink.Snapshot cluster, Membership machine) {
         if (!machine.isFounder()) {
             waitBecause("the first server has yet to create the pools");
             return;
         }
-        Layout layout = Layout.parse(machine.layout());
+        Layout layout = Objects.requireNonNullElse(options.layout(), Layout.parse(machine.layout()));
         List<KnownDisk> running = cluster.state().runningDisks();
         List<String> absent = Stream.ofNullable(peers)
                 .flatMap(watcher -> watcher.view().hosts())
@@ -244,25 +246,35 @@ public final class Server {
     }
 
     private void updateReadiness(ClusterLink.Snapshot cluster, Membership machine) {
-        ClusterState state = cluster.state();
         if (gateway != null && (listening == null || gateway.isWaiting())) {
             probes.readiness.notServing("the gateway does not listen");
             return;
         }
+        if (peers != null && peers.view().isOutnumbered(machine.fsid().toString())) {
+            probes.readiness.notServing(
+                    "the peers are not one cluster: " + strangers(machine).orElse(""));
+            return;
+        }
         probes.readiness.serving();
-        Optional<String> lack = !host.agents.stream().allMatch(agent -> agent.isSettled(state))
-                ? Optional.of("an OSD is starting")
-                : strangers(machine)
-                        .or(() -> ClusterAdmin.await(
-                                catchUp.check(cluster.admin().rados().async(), state)));
         List<String> running =
-                state.runningDisks().stream().map(KnownDisk::host).toList();
-        lack.ifPresentOrElse(
-                reason -> probes.readiness.behind(
-                        reason,
-                        peers != null && peers.view().isLastResort(running)
-                                || peers == null && running.stream().allMatch(machine.host()::equals)),
-                probes.readiness::caughtUp);
+                cluster.state().runningDisks().stream().map(KnownDisk::host).toList();
+        boolean isLastResort = peers == null
+                ? running.stream().allMatch(machine.host()::equals)
+                : peers.view().isLastResort(running);
+        lack(cluster)
+                .ifPresentOrElse(reason -> probes.readiness.behind(reason, isLastResort), probes.readiness::caughtUp);
+    }
+
+    /** Returns what this server's daemons have yet to catch up with. */
+    private Optional<String> lack(ClusterLink.Snapshot cluster) {
+        if (!host.agents.stream().allMatch(agent -> agent.isSettled(cluster.state()))) {
+            return Optional.of("an OSD is starting");
+        }
+        try {
+            return ClusterAdmin.await(catchUp.check(cluster.admin().rados().async(), cluster.state()));
+        } catch (RadosException e) {
+            return Optional.of("the manager does not report the PGs: " + e.getMessage());
+        }
     }
 
     /** Tells the manager that the gateway which an earlier run of this server had is no longer expected. */

@@ -85,7 +85,12 @@ final class ServerProbes implements AutoCloseable {
         if (peers != null
                 && request.method().equals("POST")
                 && request.rawPath().equals(PeerProtocol.PATH)) {
-            return peers.protocol().answer(peers.options().host(), request.body(), this::status, this::token);
+            return peers.protocol()
+                    .answer(
+                            peers.options().host(),
+                            request.body(),
+                            () -> status(peers.view().first()),
+                            this::token);
         }
         return text(404, "this port has /livez and /readyz");
     }
@@ -94,12 +99,13 @@ final class ServerProbes implements AutoCloseable {
         return HttpServerResponse.of(status, "text/plain; charset=utf-8", line + "\n");
     }
 
-    private PeerStatus status() {
+    private PeerStatus status(String first) {
         RunningHost running = host;
         return running == null
-                ? new PeerStatus(isEmpty, "", List.of(), false, false)
+                ? new PeerStatus(isEmpty, first, "", List.of(), false, false)
                 : new PeerStatus(
                         false,
+                        first,
                         running.link.membership().fsid().toString(),
                         running.ownMonitors(),
                         readiness.isServing(),

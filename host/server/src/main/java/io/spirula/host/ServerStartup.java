@@ -55,11 +55,11 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
     /**
      * Returns this machine's membership, with which all working disks are labeled or can be.
      *
-     * @param mayCreate whether empty disks may create or join a cluster
+     * @param mayBeEmpty whether empty disks may create or join a cluster
      * @throws ConfigException if the server must not start
      */
-    Membership prepare(boolean mayCreate) throws IOException, InterruptedException {
-        Optional<Membership> known = check(mayCreate);
+    Membership prepare(boolean mayBeEmpty) throws IOException, InterruptedException {
+        Optional<Membership> known = check(mayBeEmpty);
         JoinToken token = options.token();
         Membership membership = known.isPresent()
                 ? resume(known.get())
@@ -75,7 +75,7 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
      *
      * @throws ConfigException if the server must not start
      */
-    Optional<Membership> check(boolean mayCreate) throws IOException, InterruptedException {
+    Optional<Membership> check(boolean mayBeEmpty) throws IOException, InterruptedException {
         options.secrets().requireKey(disks);
         lock(disks);
         FrontendEndpoint main = options.mainEndpoint();
@@ -95,7 +95,7 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
         MachineNotes notes = MachineNotes.ofUser();
         known.ifPresent(notes::requireNotLeftBehind);
         if (known.isEmpty()) {
-            requireNewDisks(mayCreate, notes);
+            requireNewDisks(mayBeEmpty, notes);
         }
         return known;
     }
@@ -106,9 +106,9 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
         }
     }
 
-    private void requireNewDisks(boolean mayCreate, MachineNotes notes) throws IOException {
+    private void requireNewDisks(boolean mayBeEmpty, MachineNotes notes) throws IOException {
         requireAllDisks();
-        if (!mayCreate) {
+        if (!mayBeEmpty) {
             throw new ConfigException("no directory has a cluster: are the disks mounted?");
         }
         for (DiskDirectory disk : disks.all()) {
@@ -361,7 +361,7 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
             all.add(
                     label != null || last.isHere(old)
                             ? monitor.withAddrs(
-                                    EntityAddrs.of(EntityAddr.msgr2(now.address(), now.monitorPort() + slot, 0)))
+                                    EntityAddrs.of(EntityAddr.msgr2(now.monitorAddress(), now.monitorPort() + slot, 0)))
                             : monitor);
         }
         return map.withMembers(all);

@@ -40,7 +40,7 @@ record Maintenance(Deployment deployment, String name, Duration timeout) {
         boolean isNew = known == null || known.phase() == Phase.REQUESTED;
         List<String> running = running();
         HostMaintenance record = known == null || isNew
-                ? new HostMaintenance(Phase.REQUESTED, !deployment.osdsOf(name).isEmpty() && !hasFlag(), running)
+                ? new HostMaintenance(Phase.REQUESTED, !osds().isEmpty() && !hasFlag(), running)
                 : known;
         if (isNew) {
             store(record); // Of two commands at the same time, at least one sees the other.
@@ -159,7 +159,7 @@ record Maintenance(Deployment deployment, String name, Duration timeout) {
     /** Returns the daemons that have not returned, without those that were removed from the cluster meanwhile. */
     private List<String> missing(HostMaintenance record) {
         Set<String> existing = new HashSet<>();
-        deployment.osdsOf(name).forEach(id -> existing.add("osd." + id));
+        osds().forEach(id -> existing.add("osd." + id));
         deployment.monitors().forEach(id -> existing.add("mon." + id));
         List<String> running = running();
         return record.daemons().stream()
@@ -201,7 +201,7 @@ record Maintenance(Deployment deployment, String name, Duration timeout) {
 
     /** Returns the names of the host's daemons that the cluster sees running. */
     private List<String> running() {
-        List<String> osds = deployment.osdsOf(name);
+        List<String> osds = osds();
         List<String> monitors = new ArrayList<>(List.of(name));
         List<String> metadataServers = new ArrayList<>(List.of(Deployment.mdsName(name), KnownDisk.mdsName(name)));
         deployment.serverDisks().stream()
@@ -299,10 +299,35 @@ record Maintenance(Deployment deployment, String name, Duration timeout) {
     }
 
     private Map<String, Object> flag() {
-        return Map.of("flags", NOOUT, "who", List.of(name));
+        return Map.of(
+                "flags",
+                NOOUT,
+                "who",
+                ownsBucket()
+                        ? List.of(name)
+                        : osds().stream().map(id -> "osd." + id).toList());
+    }
+
+    /** Returns the OSDs that stop with the host. Those of a server may be in the CRUSH host of another on its node. */
+    private List<String> osds() {
+        return deployment.isServer(name)
+                ? deployment.serverDisks().stream()
+                        .filter(disk -> disk.host().equals(name))
+                        .map(disk -> Integer.toString(disk.osd()))
+                        .sorted()
+                        .toList()
+                : deployment.osdsOf(name);
+    }
+
+    private boolean ownsBucket() {
+        return osds().equals(deployment.osdsOf(name));
     }
 
     private boolean hasFlag() {
-        return deployment.hasFlag(name, NOOUT);
+        return ownsBucket()
+                ? deployment.hasFlag(name, NOOUT)
+                : osds().stream()
+                        .flatMap(id -> deployment.osdEntry(id).stream())
+                        .anyMatch(osd -> Deployment.texts(osd.path("state")).contains(NOOUT));
     }
 }

@@ -52,6 +52,16 @@ class MaintenanceTest {
     }
 
     @Test
+    void theOsdsOfAServerCountInTheCrushHostOfAnother() {
+        ModelCluster servers = new ModelCluster(true);
+        servers.osd(2).host = "h1";
+        servers.osd(3).host = "h1";
+        servers.refusals.put("osd ok-to-stop", "8 PGs would become offline");
+
+        assertThatThrownBy(() -> of(servers.deployment).enter(false)).hasMessageContaining("8 PGs");
+    }
+
+    @Test
     void aMonitorWithAnotherNameThanItsHostCounts() {
         cluster.monitors.remove("h1");
         cluster.monitors.put("a", "h2");

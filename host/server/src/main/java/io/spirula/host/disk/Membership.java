@@ -47,7 +47,7 @@ public record Membership(
         return monitor.host().equals(monitorAddress) && slot >= 0 && slot < MONITOR_PORTS;
     }
 
-    /** Returns whether this machine has created the cluster. */
+    /** Returns whether this machine has created the cluster, or has taken the place of the one that has. */
     public boolean isFounder() {
         return !layout.isEmpty();
     }

@@ -52,13 +52,21 @@ public record PeerView(String self, List<Peer> peers, Map<String, PeerStatus> an
         if (!unknown.isEmpty()) {
             return new Formation.Wait("the disks are empty, and other servers may have a cluster: " + explain(unknown));
         }
-        return isFirst()
-                ? new Formation.Create()
-                : new Formation.Wait(peers.getFirst().host() + " has yet to create the cluster");
+        Optional<Peer> rival = others(status -> !status.first().equals(first())).findFirst();
+        if (rival.isPresent()) {
+            return new Formation.Wait("the --peers of " + rival.get().host() + " do not begin with " + first()
+                    + ": give all servers the same list");
+        }
+        return isFirst() ? new Formation.Create() : new Formation.Wait(first() + " has yet to create the cluster");
     }
 
     public boolean isFirst() {
-        return peers.getFirst().host().equals(self);
+        return first().equals(self);
+    }
+
+    /** Returns the host that may create the cluster. */
+    public String first() {
+        return peers.getFirst().host();
     }
 
     public Stream<String> hosts() {
@@ -108,7 +116,21 @@ public record PeerView(String self, List<Peer> peers, Map<String, PeerStatus> an
 
     /** Returns a sentence about the servers whose disks belong to another cluster, if there are any. */
     public Optional<String> strangers(String fsid) {
-        return absent(others(status -> !status.fsid().isEmpty()).map(Peer::host).toList(), fsid);
+        return Optional.of(strangerHosts(fsid))
+                .filter(hosts -> !hosts.isEmpty())
+                .map(this::explain);
+    }
+
+    private List<String> strangerHosts(String fsid) {
+        return others(status -> !status.fsid().isEmpty() && !status.fsid().equals(fsid))
+                .map(Peer::host)
+                .toList();
+    }
+
+    /** Returns whether this server must take no clients, because another cluster has as many servers as its own. */
+    public boolean isOutnumbered(String fsid) {
+        return strangerHosts(fsid).size()
+                > others(status -> status.fsid().equals(fsid)).count();
     }
 
     private String explain(List<String> hosts) {

@@ -1,11 +1,11 @@
 package io.spirula.host.peer;
 
-import io.spirula.common.msgr.LocalAddresses;
-import java.net.InetSocketAddress;
 import io.spirula.common.config.ConfigException;
+import io.spirula.common.msgr.LocalAddresses;
 import io.spirula.host.disk.DiskSet;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Comparator;

@@ -10,7 +10,9 @@ import io.spirula.librados.AsyncRados;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
@@ -23,6 +25,9 @@ public final class CatchUp {
 
     /** The OSDs that have caught up, with the epochs in which they were marked up. */
     private Map<Integer, Integer> caughtUp = Map.of();
+
+    /** The stopped OSDs without which all PGs have been complete. Later gaps are those of other servers. */
+    private final Set<Integer> rebuilt = new TreeSet<>();
 
     private boolean hasCaughtUp;
     private int countedEpoch = -1;
@@ -62,7 +67,12 @@ public final class CatchUp {
     private Optional<String> absentDaemon(ClusterState state, KnownDisk disk) {
         OsdMap map = state.map();
         int osd = disk.osd();
-        if (!map.isUp(osd) && (map.isIn(osd) && state.weightOf(osd) > 0 || isUndersized(map))) {
+        if (map.isUp(osd) || map.isIn(osd) && state.weightOf(osd) > 0) {
+            rebuilt.remove(osd);
+        } else if (!isUndersized(map)) {
+            rebuilt.add(osd);
+        }
+        if (!map.isUp(osd) && !rebuilt.contains(osd)) {
             return Optional.of("osd." + osd + " is down, and its data is not complete elsewhere");
         }
         return state.monitors().containsKey(disk.monitor()) && !state.quorum().contains(disk.monitor())

@@ -3,6 +3,7 @@ package io.spirula.host.plan;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.config.MonHostParser;
 import io.spirula.common.control.HostMaintenance;
+import io.spirula.common.env.Futures;
 import io.spirula.common.json.Jackson;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdState;
@@ -12,6 +13,7 @@ import io.spirula.crush.CrushMap;
 import io.spirula.librados.AsyncRados;
 import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.CommandResult;
+import io.spirula.librados.RadosException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
@@ -52,11 +54,20 @@ public record ClusterState(
                 .thenCompose(status -> ask(rados, ClusterCommand.of("config-key dump", "key", RECORDS))
                         .thenCompose(keys -> ClusterAccess.latestOsdMap(rados).thenApply(map -> of(map, status, keys))))
                 .thenCompose(state -> PoolPlan.awaitsPgs(state)
-                        ? PgSummary.read(rados).thenApply(state::withPgs)
+                        ? withPgsIfReported(rados, state)
                         : CompletableFuture.completedFuture(state))
                 .thenCompose(state -> HostWeights.of(state).hosts().size() > 1
                         ? ask(rados, ClusterCommand.of("df")).thenApply(state::withUsage)
                         : CompletableFuture.completedFuture(state));
+    }
+
+    /** Leaves the PGs out while no manager answers. Only the plans that need them then wait. */
+    private static CompletableFuture<ClusterState> withPgsIfReported(AsyncRados rados, ClusterState state) {
+        return PgSummary.read(rados)
+                .thenApply(state::withPgs)
+                .exceptionallyCompose(error -> Futures.cause(error) instanceof RadosException
+                        ? CompletableFuture.completedFuture(state)
+                        : CompletableFuture.failedFuture(error));
     }
 
     static CompletableFuture<JsonNode> ask(AsyncRados rados, ClusterCommand command) {

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -39,11 +40,9 @@ public record MonitorPlan(ClusterState state, List<KnownDisk> wanted) {
         List<KnownDisk> candidates = disks.stream()
                 .filter(hasMonitor.or(disk -> isWorking(state, disk) && !isPassedOver(state, disk.monitor())))
                 .collect(Collectors.toCollection(ArrayList::new));
-        // Servers that share a node share their host in the CRUSH map.
-        Map<Integer, String> buckets = candidates.stream()
-                .filter(disk -> !state.hostOf(disk.osd()).isEmpty())
-                .collect(Collectors.toMap(KnownDisk::osd, disk -> state.hostOf(disk.osd())));
-        Function<KnownDisk, String> hostOf = disk -> buckets.getOrDefault(disk.osd(), disk.host());
+        Map<KnownDisk, String> machines =
+                candidates.stream().collect(Collectors.toMap(disk -> disk, disk -> NodePlan.machineOf(state, disk)));
+        Function<KnownDisk, String> hostOf = disk -> Objects.requireNonNull(machines.get(disk));
         Map<String, Long> perHost = candidates.stream().collect(Collectors.groupingBy(hostOf, Collectors.counting()));
         boolean pairsFit =
                 perHost.values().stream().mapToLong(count -> Math.min(2, count)).sum() >= MOST;

@@ -31,6 +31,17 @@ public final class NodePlan {
                 : Optional.of(ClusterCommand.putRecord(NODES + host, node));
     }
 
+    /** Returns whether a server has told its node, and so may share a CRUSH host with others. */
+    public static boolean knowsNodeOf(ClusterState state, String host) {
+        return state.records().containsKey(NODES + host);
+    }
+
+    /** Returns a name that the disks of one machine share, as far as this plan has brought them together. */
+    static String machineOf(ClusterState state, KnownDisk disk) {
+        String bucket = state.hostOf(disk.osd());
+        return knowsNodeOf(state, bucket) ? bucket : disk.host();
+    }
+
     /** Returns the commands that move OSDs to their hosts. An OSD that the operator has put elsewhere stays there. */
     public static List<ClusterCommand> next(ClusterState state) {
         List<KnownDisk> weighted = state.disks().stream()
@@ -66,7 +77,7 @@ public final class NodePlan {
             boolean isShared =
                     nodes.size() >= widest && (mayMerge || neighbors.contains(present) && !present.equals(disk.host()));
             String wanted = isShared ? neighbors.getFirst() : disk.host();
-            if (!present.equals(wanted) && state.records().containsKey(NODES + present)) {
+            if (!present.equals(wanted) && knowsNodeOf(state, present)) {
                 commands.add(ClusterCommand.of(
                         "osd crush move",
                         "name",

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class PeerProtocolTest {
-    private static final PeerStatus STATUS = new PeerStatus(false, "fsid", List.of("[v2:[fd00::1]:7482]"), true, false);
+    private static final PeerStatus STATUS =
+            new PeerStatus(false, "first", "fsid", List.of("[v2:[fd00::1]:7482]"), true, false);
 
     private final PeerProtocol protocol = new PeerProtocol(new ClusterSecret("a".repeat(32) + "\n"));
     private final List<HttpServerResponse> answers = new CopyOnWriteArrayList<>();

@@ -16,12 +16,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PeerViewTest {
     private static final List<Peer> PEERS = Peer.parseAll("a.ns.svc, B.ns.svc\nc:7000\n", 7490);
     private static final Map<String, PeerStatus> STATUSES = Map.of(
-            "empty", new PeerStatus(true, "", List.of(), false, false),
-            "starting", new PeerStatus(false, "", List.of(), false, false),
-            "member", new PeerStatus(false, "ours", List.of("[v2:10.0.0.1:7482]"), false, false),
-            "behind", new PeerStatus(false, "ours", List.of(), true, false),
-            "ready", new PeerStatus(false, "ours", List.of(), true, true),
-            "stranger", new PeerStatus(false, "theirs", List.of("[v2:10.0.0.2:7482]"), true, true));
+            "empty", new PeerStatus(true, "a", "", List.of(), false, false),
+            "rival", new PeerStatus(true, "b", "", List.of(), false, false),
+            "starting", new PeerStatus(false, "a", "", List.of(), false, false),
+            "member", new PeerStatus(false, "a", "ours", List.of("[v2:10.0.0.1:7482]"), false, false),
+            "behind", new PeerStatus(false, "a", "ours", List.of(), true, false),
+            "ready", new PeerStatus(false, "a", "ours", List.of(), true, true),
+            "stranger", new PeerStatus(false, "a", "theirs", List.of("[v2:10.0.0.2:7482]"), true, true));
 
     /** Returns the view of the server that is marked "self". A silent one has no status. */
     private static PeerView view(String states) {
@@ -53,6 +54,7 @@ class PeerViewTest {
     @CsvSource({
         "self empty empty,      Create",
         "empty self empty,      Wait",
+        "self rival empty,      Wait",
         "self empty silent,     Wait",
         "self empty starting,   Wait",
         "self silent silent,    Wait",
@@ -80,6 +82,9 @@ class PeerViewTest {
         PeerView view = view("self stranger member");
         assertThat(view.monitors("ours")).containsExactly("[v2:10.0.0.1:7482]");
         assertThat(view.strangers("ours")).contains("b has the disks of the cluster theirs");
+        assertThat(view.isOutnumbered("ours")).isFalse();
+        assertThat(view("self stranger silent").isOutnumbered("ours")).isTrue();
+        assertThat(view("self empty silent").isOutnumbered("ours")).isFalse();
     }
 
     @ParameterizedTest

@@ -153,7 +153,11 @@ class PeersGuideTest {
     }
 
     private void awaitAnswer(int server, String path, String part) {
-        assertThatCode(() -> Await.that("s" + server + " answers " + part, PATIENCE, () -> probe(server, path), answer -> answer.contains(part)))
+        assertThatCode(() -> Await.that(
+                        "s" + server + " answers " + part,
+                        PATIENCE,
+                        () -> probe(server, path),
+                        answer -> answer.contains(part)))
                 .as(this::logs)
                 .doesNotThrowAnyException();
     }
@@ -165,7 +169,9 @@ class PeersGuideTest {
     }
 
     private String probe(int server, String path) {
-        assertThat(Objects.requireNonNull(servers.get(server)).isAlive()).as("s%d runs", server).isTrue();
+        assertThat(Objects.requireNonNull(servers.get(server)).isAlive())
+                .as("s%d runs", server)
+                .isTrue();
         try {
             var connection = (HttpURLConnection) URI.create("http://127.0.0.1:" + (port(server) + 10) + path)
                     .toURL()
