@@ -111,16 +111,16 @@ class Flood:
             await connection.request("PUT", "")
             await self.put_large(connection)
         kinds = itertools.cycle(kind for kind, share in self.kinds.items() for _ in range(share))
-        tasks = [asyncio.create_task(self.repeat(next(kinds))) for _ in range(clients)]
         end = time.monotonic() + seconds
+        tasks = [asyncio.create_task(self.repeat(next(kinds), end)) for _ in range(clients)]
         while (left := end - time.monotonic()) > 0:
             for failed in (await asyncio.wait(tasks, timeout=min(60, left), return_when=asyncio.FIRST_COMPLETED))[0]:
                 failed.result()
             say(f"{sum(row[1] for row in self.rows())} requests served")
 
-    async def repeat(self, kind):
+    async def repeat(self, kind, end):
         with self.connect() as connection:
-            while True:
+            while time.monotonic() < end:  # asyncio.wait_for may swallow the cancellation at the end.
                 try:
                     await kind(connection)
                     self.counts[kind, "served"] += 1
