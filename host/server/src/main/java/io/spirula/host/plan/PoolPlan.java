@@ -220,8 +220,11 @@ public final class PoolPlan {
                 commands.add(setPool(name(state, entry.getKey()), "size", copies + 1));
             }
         }
-        commands.add(BOTH_COPIES);
-        commands.add(putRecord(COPIES, copies + 1));
+        // A pool may be created with the old default meanwhile, so only a round that finds none ends the step.
+        if (commands.size() == 1) {
+            commands.add(BOTH_COPIES);
+            commands.add(putRecord(COPIES, copies + 1));
+        }
         return commands;
     }
 

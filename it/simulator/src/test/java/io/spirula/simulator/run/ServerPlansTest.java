@@ -264,6 +264,19 @@ class ServerPlansTest {
     }
 
     @Test
+    void aPoolThatIsCreatedWhileTheOthersGetACopyGetsItToo() {
+        Site site = new Site(1, 2, 1, Layout.forDisks(1), 0);
+        site.add(1);
+        simulation.runFor(Duration.ofSeconds(10));
+        List<ClusterCommand> due = PoolPlan.next(site.state());
+        assertThat(due).anyMatch(command -> command.prefix().equals("osd pool set"));
+        site.run(ClusterCommand.of("osd pool create", "pool", "late", "pg_num", 1, "size", 1));
+        due.forEach(site::run);
+        site.settle();
+        assertThat(site.pool("late").size()).isEqualTo(2);
+    }
+
+    @Test
     void podsOnOneNodeShareAHostIfThereAreEnoughNodes() {
         Site site = new Site(1, 5, 5, Layout.forDisks(3), 0, 1, 2, 3, 4);
         assertThat(site.schedule("abcde")).isZero();
