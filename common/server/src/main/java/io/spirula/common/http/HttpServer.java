@@ -148,7 +148,7 @@ public final class HttpServer implements AutoCloseable {
             });
         }
         CompletableFuture<Void> closed = new CompletableFuture<>();
-        connections.newCloseFuture().addListener(_ -> closed.complete(null));
+        connections.newCloseFuture().addListener(all -> closed.complete(null));
         return closed;
     }
 

@@ -51,7 +51,7 @@ public final class PrometheusTextWriter {
     /** Adds the samples of another daemon's page. The format permits only one description of a family. */
     public PrometheusTextWriter add(PrometheusTextWriter other) {
         other.families.forEach(
-                (name, added) -> families.computeIfAbsent(name, _ -> new Family(added.description, new StringBuilder()))
+                (name, added) -> families.computeIfAbsent(name, x -> new Family(added.description, new StringBuilder()))
                         .samples
                         .append(added.samples));
         return this;
