@@ -60,14 +60,16 @@ public final class RootKey {
     }
 
     /**
-     * Returns a variable, or the line in the file that the variable with the suffix _FILE names, or else null.
+     * Returns a variable, or the line in the file that the variable with the suffix _FILE names, or else null. Line
+     * breaks at the end do not count: a Kubernetes Secret that was made from a file has one.
      *
      * @throws ConfigException if both are set, or the file cannot be read
      */
     public static @Nullable String value(Map<String, String> environment, String name) {
         String file = environment.get(name + "_FILE");
         if (file == null) {
-            return environment.get(name);
+            String value = environment.get(name);
+            return value == null ? null : value.replaceFirst("[\r\n]+\\z", "");
         }
         if (environment.containsKey(name)) {
             throw new ConfigException("set either " + name + " or " + name + "_FILE");

@@ -21,6 +21,12 @@ class RootKeyTest {
     }
 
     @Test
+    void theLineBreakThatEchoLeavesInASecretIsNoPartOfTheKey() {
+        assertThat(RootKey.in(Map.of("RGW_ACCESS_KEY", "root\n", "RGW_SECRET_KEY", "open sesame \r\n")))
+                .isEqualTo(new User.AccessKey("root", "open sesame ", "", true));
+    }
+
+    @Test
     void anIncompleteKeyIsRefusedInsteadOfReplacedByARandomOne() {
         assertThatThrownBy(() -> RootKey.in(Map.of("RGW_ACCESS_KEY", "root")))
                 .hasMessage("RGW_ACCESS_KEY and RGW_SECRET_KEY belong together");
