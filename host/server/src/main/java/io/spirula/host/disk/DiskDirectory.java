@@ -25,6 +25,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,6 +49,12 @@ public final class DiskDirectory {
     private static final String PARTIAL_MONITOR = "mon.partial";
 
     private static final Set<String> OWN_FILES = Set.of("osd", "mon", PARTIAL_MONITOR, CONF, KEYRING);
+
+    /**
+     * The beginnings of the names that an empty disk may have: those of its file system, and of an unfinished claim.
+     */
+    private static final List<String> IGNORED = List.of("lost+found", ".snap", ".zfs", LOCK, REPLACE, LABEL + ".");
+
     private static final Path MEMORY = Path.of("/dev/shm");
     private static final int FILE_BYTES_MAX = 64 << 10;
 
@@ -109,8 +116,7 @@ public final class DiskDirectory {
     private List<String> names() throws IOException {
         try (Stream<Path> files = Files.list(path)) {
             return files.map(file -> String.valueOf(file.getFileName()))
-                    .filter(name ->
-                            Stream.of("lost+found", LOCK, REPLACE, LABEL + ".").noneMatch(name::startsWith))
+                    .filter(name -> IGNORED.stream().noneMatch(name::startsWith))
                     .limit(OWN_FILES.size() + 1L)
                     .toList();
         } catch (NoSuchFileException e) {
@@ -158,7 +164,7 @@ public final class DiskDirectory {
     public void lock() throws IOException {
         if (lock == null) {
             Path label = path.resolve(LABEL);
-            if (Files.exists(label) && !Files.getOwner(label).equals(Files.getOwner(Path.of("/proc/self")))) {
+            if (Files.exists(label) && !isOwnerOfNewFiles(Files.getOwner(label))) {
                 // Files that root created here would keep the server's own user from starting.
                 throw new ConfigException(path + " belongs to the user " + Files.getOwner(label)
                         + ": run this command as that user, or change the owner");
@@ -174,6 +180,22 @@ public final class DiskDirectory {
                 throw e;
             }
             lock = file;
+        }
+    }
+
+    /** Returns whether the files that this process creates here get this owner, which a file server may choose. */
+    private boolean isOwnerOfNewFiles(UserPrincipal owner) throws IOException {
+        if (owner.equals(Files.getOwner(Path.of("/proc/self")))) {
+            return true;
+        }
+        if (!Files.isWritable(path)) {
+            return false;
+        }
+        Path probe = Files.createTempFile(path, LABEL + ".", ".partial");
+        try {
+            return owner.equals(Files.getOwner(probe));
+        } finally {
+            Files.deleteIfExists(probe);
         }
     }
 

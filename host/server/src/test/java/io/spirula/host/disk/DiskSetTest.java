@@ -61,7 +61,9 @@ class DiskSetTest {
 
     @Test
     void aNewFileSystemAndAMissingDirectoryAreEmpty() throws Exception {
-        Files.createDirectories(temp.resolve("a/lost+found"));
+        for (String name : List.of("lost+found", ".snapshot", ".zfs")) {
+            Files.createDirectories(temp.resolve("a").resolve(name));
+        }
         DiskSet disks = DiskSet.examine(List.of(temp.resolve("a"), temp.resolve("b")));
         assertThat(disks.all()).allMatch(disks::isEmpty);
     }
