@@ -35,6 +35,9 @@ public final class ConnectionAdmission {
     /** The receive buffer of an upload beyond {@link #autotuned}. Linux doubles the number, for its own overhead. */
     static final int FIXED_RECEIVE_BYTES = 128 << 10;
 
+    private static final AttributeKey<Boolean> HAS_FIXED_BUFFER =
+            AttributeKey.valueOf(ConnectionAdmission.class, "hasFixedBuffer");
+
     private static final AttributeKey<Boolean> AWAITS_CLIENT =
             AttributeKey.valueOf(ConnectionAdmission.class, "awaitsClient");
 
@@ -105,14 +108,20 @@ public final class ConnectionAdmission {
      */
     Runnable beginUpload(Channel channel, long lengthBytes) {
         if (lengthBytes < 0 || lengthBytes > 2L * FIXED_RECEIVE_BYTES) {
-            if (autotuned.tryAcquire()) {
+            if (!channel.hasAttr(HAS_FIXED_BUFFER) && autotuned.tryAcquire()) {
                 return autotuned::release;
             }
             if (channel.isOpen()) {
+                channel.attr(HAS_FIXED_BUFFER).set(true);
                 channel.config().setOption(ChannelOption.SO_RCVBUF, FIXED_RECEIVE_BYTES);
             }
         }
         return () -> {};
+    }
+
+    /** Returns whether a connection should end after its response, because a new one could grow its buffer again. */
+    boolean isWorthRenewing(Channel channel) {
+        return channel.hasAttr(HAS_FIXED_BUFFER) && 2 * autotuned.availablePermits() >= limits.maxAutotunedUploads();
     }
 
     /** Returns the limit for the memory of large request heads. */

@@ -399,6 +399,7 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
                 .thenCompose(response -> {
                     Response sent = response.orElseGet(() -> Response.of(500));
                     boolean keep = response.isPresent()
+                            && !admission.isWorthRenewing(context.channel())
                             && !isClosing
                             && HttpUtil.isKeepAlive(request)
                             && mayRead(source, request)

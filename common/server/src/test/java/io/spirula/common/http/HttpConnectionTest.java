@@ -3,6 +3,7 @@ package io.spirula.common.http;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelOption;
@@ -96,6 +97,28 @@ class HttpConnectionTest implements HttpService {
         last.complete(Response.of(503));
         beginUpload("Content-Length: 9000000");
         assertThat(receiveBuffers).hasSize(2);
+    }
+
+    @Test
+    void aConnectionWithAFixedBufferEndsWhenTheLoadHasDropped() {
+        List<CompletableFuture<Response>> uploads = new ArrayList<>();
+        for (int i = 0; i < HttpServer.Limits.DEFAULT.maxAutotunedUploads(); i++) {
+            beginUpload("Content-Length: 9000000");
+            uploads.add(response);
+        }
+        EmbeddedChannel fixed = connect();
+        admission.beginUpload(fixed, -1).run();
+        assertThat(admission.isWorthRenewing(fixed)).isFalse();
+
+        uploads.forEach(upload -> upload.complete(Response.of(503)));
+        fixed.writeInbound(Unpooled.copiedBuffer("GET / HTTP/1.1\r\nHost: a\r\n\r\n", US_ASCII));
+        response.complete(Response.of(200));
+        fixed.runPendingTasks();
+
+        StringBuilder sent = new StringBuilder();
+        fixed.outboundMessages()
+                .forEach(part -> sent.append(part instanceof ByteBuf bytes ? bytes.toString(US_ASCII) : part));
+        assertThat(sent).containsIgnoringCase("connection: close");
     }
 
     @Test
