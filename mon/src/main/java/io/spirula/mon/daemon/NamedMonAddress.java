@@ -57,15 +57,16 @@ record NamedMonAddress(Config config, DnsNameService names, Predicate<InetAddres
      */
     Decision decide(@Nullable MonInfo self) {
         boolean isNamed = LocalMonAddresses.isNamed(config);
+        EntityAddr mapped =
+                self == null || !self.isPlaced() ? null : self.addrs().msgr2();
         EntityAddrs given;
         try {
             given = LocalMonAddresses.configured(config, names);
         } catch (ConfigException e) {
-            // The monitor reports a malformed address if it needs it.
-            return isNamed ? new Decision.Wait(String.valueOf(e.getMessage())) : new Decision.Stay();
+            // The monitor reports a malformed address if it needs it. The DNS itself may depend on the cluster.
+            boolean canStay = mapped != null && !isTranslated() && isUsable(mapped);
+            return isNamed && !canStay ? new Decision.Wait(String.valueOf(e.getMessage())) : new Decision.Stay();
         }
-        EntityAddr mapped =
-                self == null || !self.isPlaced() ? null : self.addrs().msgr2();
         if (self == null || mapped == null) {
             return isNamed ? new Decision.Move(given) : new Decision.Stay();
         }

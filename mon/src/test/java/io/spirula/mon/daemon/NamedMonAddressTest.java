@@ -49,6 +49,7 @@ class NamedMonAddressTest {
                 "10.0.0.1 | 10.2.0.1 --public-addr here | v2:10.1.0.1:3300/0",
                 "10.0.0.1 | here --public-addr there | where it cannot serve",
                 "10.0.0.1 | here --public-addr down | 'down'",
+                "10.1.0.7 | here --public-addr down | stay",
                 "10.9.0.7 | here,there --public-bind-addr 10.1.0.1 | stay",
                 "10.9.0.7 | here,there --public-bind-addr 10.1.0.1 --public-addr 10.9.0.1 | v2:10.9.0.1:3300/0",
                 "10.9.0.7 | there --public-bind-addr 10.1.0.1 --public-addr service | v2:10.9.0.1:3300/0",

@@ -15,6 +15,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds the monitors for a process that does not have the monitor map yet. Uses {@code mon_host}, else {@code mon addr}
@@ -51,6 +52,9 @@ public final class InitialMonitors {
         if (!resolved.failures().isEmpty() && (needsAll || resolved.monitors().isEmpty())) {
             throw resolved.failures().getFirst();
         }
+        resolved.failures()
+                .forEach(failure -> LoggerFactory.getLogger(InitialMonitors.class)
+                        .warn("leaving an entry of mon_host out: {}", failure.getMessage()));
         List<MonInfo> found = hosts.isBlank() ? sections(config.file(), names) : MonInfo.unnamed(resolved.monitors());
         found = found.isEmpty() && hosts.isBlank() ? services(config, names) : found;
         if (found.isEmpty()) {
