@@ -466,8 +466,11 @@ public final class RgwMain {
             }
             program.awaitStop(config, reactors.toArray(NettyReactor[]::new));
             program.rethrow();
-            await(gateway.drain().completeOnTimeout(null, DRAIN_TIME.toMillis(), TimeUnit.MILLISECONDS));
-            await(CompletableFuture.allOf().thenComposeAsync(unused -> gateway.flushUsage(), reactor), STOP_TIMEOUT);
+            // A server stops its OSDs soon after the drain, so most of the usage log is written during it.
+            CompletableFuture<?> drained = CompletableFuture.allOf(
+                    gateway.drain().completeOnTimeout(null, DRAIN_TIME.toMillis(), TimeUnit.MILLISECONDS),
+                    CompletableFuture.allOf().thenComposeAsync(unused -> gateway.flushUsage(), reactor));
+            await(drained.thenComposeAsync(unused -> gateway.flushUsage(), reactor), STOP_TIMEOUT);
         }
     }
 
