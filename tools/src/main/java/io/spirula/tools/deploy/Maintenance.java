@@ -184,8 +184,10 @@ record Maintenance(Deployment deployment, String name, Duration timeout) {
     private void end() {
         HostMaintenance record = records(deployment).get(name);
         if (record != null) {
-            if (record.ownsFlag() && hasFlag()) {
-                deployment.cluster().run("osd unset-group", flag());
+            // The flag is on the host or on its OSDs, and the host may have got or lost another server meanwhile.
+            List<String> flagged = deployment.hasFlag(name, NOOUT) ? List.of(name) : flaggedOsds();
+            if (record.ownsFlag() && !flagged.isEmpty()) {
+                deployment.cluster().run("osd unset-group", Map.of("flags", NOOUT, "who", flagged));
             }
             forget();
         }
@@ -324,10 +326,16 @@ record Maintenance(Deployment deployment, String name, Duration timeout) {
     }
 
     private boolean hasFlag() {
-        return ownsBucket()
-                ? deployment.hasFlag(name, NOOUT)
-                : osds().stream()
-                        .flatMap(id -> deployment.osdEntry(id).stream())
-                        .anyMatch(osd -> Deployment.texts(osd.path("state")).contains(NOOUT));
+        return ownsBucket() ? deployment.hasFlag(name, NOOUT) : flaggedOsds().size() == osds().size();
+    }
+
+    private List<String> flaggedOsds() {
+        return osds().stream()
+                .filter(id -> deployment
+                        .osdEntry(id)
+                        .filter(osd -> Deployment.texts(osd.path("state")).contains(NOOUT))
+                        .isPresent())
+                .map(id -> "osd." + id)
+                .toList();
     }
 }
