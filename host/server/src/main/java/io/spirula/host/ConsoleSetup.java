@@ -57,6 +57,10 @@ final class ConsoleSetup {
             stop();
             return;
         }
+        if (endpoint.certificates() != null && !url.startsWith("https:")) {
+            stop();
+            throw new IOException("this server has TLS, and the console at " + url + " has none");
+        }
         ServerCertificate certificate = url.startsWith("https:")
                 ? new ServerCertificate(
                         stored(admin, "crt").utf8(), stored(admin, "key").utf8())

@@ -93,12 +93,14 @@ public final class Server {
                 }
                 RunningHost host = new RunningHost(process, options, disks, membership.get(), isFirstRun, peers, log);
                 probes.setHost(host);
+                Server server = new Server(options, host, probes, out);
                 try {
-                    if (!new Server(options, host, probes, out).serve()) {
+                    if (!server.serve()) {
                         return;
                     }
                 } finally {
                     probes.readiness.notServing("the daemons are stopping");
+                    server.console.stop();
                     host.stop();
                 }
                 host.release();
@@ -126,6 +128,7 @@ public final class Server {
             ClusterLink.Snapshot cluster = host.refresh().orElse(null);
             if (cluster == null) {
                 probes.readiness.withoutQuorum(host.absence());
+                console.stop(); // Another process may get the last manager's address, and with it the passwords.
             } else if (cluster.state().isInMaintenance(machine.host())) {
                 rest(machine);
             } else {
