@@ -24,7 +24,6 @@ import java.util.function.Supplier;
 public final class PeerProtocol implements AutoCloseable {
     public static final String PATH = "/peer";
 
-    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration TOKEN_TIMEOUT = Duration.ofSeconds(30);
     private static final int ANSWER_BYTES_MAX = 16 << 10;
 
@@ -40,8 +39,8 @@ public final class PeerProtocol implements AutoCloseable {
      *
      * @throws IOException with the words that follow the server's name in a sentence
      */
-    PeerStatus status(Peer peer) throws IOException {
-        return PeerStatus.of(ask(peer, "status", STATUS_TIMEOUT));
+    PeerStatus status(Peer peer, Duration timeout) throws IOException {
+        return PeerStatus.of(ask(peer, "status", timeout));
     }
 
     /**

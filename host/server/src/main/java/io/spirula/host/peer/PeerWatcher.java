@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class PeerWatcher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerWatcher.class);
     private static final Duration PERIOD = Duration.ofSeconds(1);
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration ANSWER_LIFETIME = Duration.ofSeconds(8);
 
     private record Answer(PeerStatus status, long askedNanos) {}
@@ -101,7 +102,7 @@ public final class PeerWatcher implements AutoCloseable {
                         .sorted(Comparator.comparing(InetAddress::getHostAddress))
                         .toList();
             } else {
-                answers.put(peer.host(), new Answer(protocol.status(peer), now));
+                answers.put(peer.host(), new Answer(protocol.status(peer, ANSWER_TIMEOUT), now));
             }
         } catch (UnknownHostException e) {
             LOG.debug("{} is not in the DNS", peer.name(), e); // The last address stays through a failure of the DNS.

@@ -10,12 +10,14 @@ import io.spirula.common.admin.http.HttpServerResponse;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class PeerProtocolTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final PeerStatus STATUS =
             new PeerStatus(false, "first", "fsid", List.of("[v2:[fd00::1]:7482]"), true, false);
 
@@ -43,7 +45,7 @@ class PeerProtocolTest {
     @Test
     void aServerWithTheSecretGetsTheStatusAndAnEncryptedToken() throws IOException {
         try (var other = new PeerProtocol(new ClusterSecret("a".repeat(32)))) {
-            assertThat(other.status(peer)).isEqualTo(STATUS);
+            assertThat(other.status(peer, PATIENCE)).isEqualTo(STATUS);
             assertThat(other.token(peer)).isEqualTo("the token");
         }
         assertThat(new String(answers.getLast().body(), ISO_8859_1)).doesNotContain("token");
@@ -58,12 +60,12 @@ class PeerProtocolTest {
 
     @Test
     void neitherAnotherServerNorAnEarlierAnswerSpeaksForAPeer() throws IOException {
-        protocol.status(peer);
+        protocol.status(peer, PATIENCE);
         repeatsFirstAnswer = true;
-        assertThatThrownBy(() -> protocol.status(peer)).hasMessageContaining("not as a server");
+        assertThatThrownBy(() -> protocol.status(peer, PATIENCE)).hasMessageContaining("not as a server");
         repeatsFirstAnswer = false;
         host = "other";
-        assertThatThrownBy(() -> protocol.status(peer)).hasMessageContaining("another host name");
+        assertThatThrownBy(() -> protocol.status(peer, PATIENCE)).hasMessageContaining("another host name");
     }
 
     @Test
