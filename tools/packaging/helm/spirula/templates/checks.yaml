@@ -67,6 +67,10 @@
   {{- end -}}
 {{- end -}}
 
+{{- if not (kindIs "string" (print "name: " $name | fromYaml).name) -}}
+  {{- fail (printf "fullnameOverride cannot be %q, which YAML does not read as text" $name) -}}
+{{- end -}}
+
 {{- /* The keys. A parent chart may create the Secret in the same release. */ -}}
 {{- $secretName := include "spirula.secretName" . -}}
 {{- with lookup "v1" "Secret" $namespace $secretName -}}
@@ -86,6 +90,9 @@
 {{- end -}}
 
 {{- /* The disks. */ -}}
+{{- if lt (include "spirula.bytes" .Values.disks.size | int64) 500000000 -}}
+  {{- fail "disks.size must be at least 500M, because a monitor and an OSD need space for themselves" -}}
+{{- end -}}
 {{- range $claims -}}
   {{- if ge (regexFind "[0-9]+" . | atoi) $disks -}}
     {{- fail (printf "disks.count=%d leaves out the claim %s: see 'Changing the disks' in the guide" $disks .) -}}

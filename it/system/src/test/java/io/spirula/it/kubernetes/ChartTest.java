@@ -153,6 +153,8 @@ class ChartTest {
         replicas=-1                                        | replicas
         disks.sizes=1Gi                                    | sizes
         disks.size=10GB                                    | size
+        disks.size=10Mi                                    | at least 500M
+        fullnameOverride=no                                | does not read as text
         disks.count=0                                      | count
         image.repository=spirula:1                         | repository
         resources.limits.memory=1024m                      | memory
