@@ -31,6 +31,12 @@
 {{- if lt (include "spirula.bytes" .Values.resources.limits.memory | int64) (mul $neededMiB 0x100000) -}}
   {{- fail (printf "resources.limits.memory must be at least %dMi for a disks.count of %d" $neededMiB $disks) -}}
 {{- end -}}
+{{- with (.Values.resources.requests | default dict).memory -}}
+  {{- $limit := include "spirula.bytes" $.Values.resources.limits.memory | int64 -}}
+  {{- if gt (include "spirula.bytes" . | int64) $limit -}}
+    {{- fail "resources.requests.memory must not exceed resources.limits.memory: raise the limit, too" -}}
+  {{- end -}}
+{{- end -}}
 
 {{- /* Values that would have no effect. */ -}}
 {{- with .Values.ingress -}}
@@ -107,6 +113,16 @@
   {{- if not (and $isSameSize (eq (len .spec.volumeClaimTemplates) $disks) (eq $class $.Values.disks.storageClass)) -}}
     {{- $has := printf "count=%d, size=%s, storageClass=%q" (len .spec.volumeClaimTemplates) $size $class -}}
     {{- fail (printf "an upgrade cannot change disks from %s: see 'Changing the disks' in the guide" $has) -}}
+  {{- end -}}
+{{- end -}}
+
+{{- /* A running pod would stop for a Secret that is not there. A first installation may wait for one. */ -}}
+{{- range $value := list "tls" "wrappingKey" -}}
+  {{- $secret := (get $.Values $value).existingSecret -}}
+  {{- if and $secret $.Chart.IsRoot (dig "status" "readyReplicas" 0 $set) -}}
+    {{- if not (lookup "v1" "Secret" $namespace $secret) -}}
+      {{- fail (printf "%s.existingSecret: the namespace %s has no Secret %s" $value $namespace $secret) -}}
+    {{- end -}}
   {{- end -}}
 {{- end -}}
 

@@ -136,7 +136,8 @@ final class ServerReport {
                                     FaultTolerance.usableBytes(state, GatewayPools.defaultDataPool(state.map())))
                             + " for S3" + redundancy(state.map()),
                     "survives     " + disks.describe("disk"),
-                    "survives     " + FaultTolerance.ofHosts(state).describe("host")));
+                    "survives     "
+                            + FaultTolerance.ofHosts(state).describe(options.peers() == null ? "host" : "server")));
             if (disks.keeping() <= 0) {
                 tolerance.add("WARNING      the next disk that fails may take data with it");
             }

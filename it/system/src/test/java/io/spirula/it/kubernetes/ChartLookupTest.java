@@ -64,6 +64,13 @@ class ChartLookupTest {
     }
 
     @Test
+    void noPodIsStoppedForATemplateThatCannotRun() {
+        install(1, "");
+        assertThat(chart.refusal("tls.existingSecret=typo")).contains("tls.existingSecret", "has no Secret typo");
+        assertThat(chart.refusal("resources.requests.memory=2Gi")).contains("must not exceed");
+    }
+
+    @Test
     void aPodIsListedForAsLongAsItHasAVolume() {
         install(3, "");
         cluster.remove("persistentvolumeclaims/disk0-spirula-1");

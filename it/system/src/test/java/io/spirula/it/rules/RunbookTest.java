@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 /** Compares docs/operate/health-checks.md with the health checks and the commands that the daemons have. */
 class RunbookTest {
     private static final Path CHECKOUT = Path.of("../..").toAbsolutePath().normalize();
-    private static final Pattern RAISES_CHECKS =
-            Pattern.compile("new HealthCheck\\(|HealthCheck\\.warningFor\\(|HealthWarningFactory\\.|new CertificateExpiry\\(");
+    private static final Pattern RAISES_CHECKS = Pattern.compile(
+            "new HealthCheck\\(|HealthCheck\\.warningFor\\(|HealthWarningFactory\\.|new CertificateExpiry\\(");
     /** A string that is a code, or begins with one. Codes that are composed of parts end with an underscore. */
     private static final Pattern CODE = Pattern.compile("\"(?!HEALTH_|PG_NUM)([A-Z]+(?:_[A-Z]+)+)_?[\" ]");
 
