@@ -1,3 +1,3 @@
-/** What a disk's SMART data says about its health. Nothing here touches a disk. */
+/** Judges a disk's health by its SMART data. No class of this package touches a disk. */
 @org.jspecify.annotations.NullMarked
 package io.spirula.common.device;
