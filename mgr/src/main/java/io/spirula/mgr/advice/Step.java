@@ -47,7 +47,7 @@ public record Step(
         return new Step(text, host, command, page, new Action(label, request, List.of()));
     }
 
-    /** Lets the button show the effects of its command first. */
+    /** Returns this step with a button that first shows the effects of its command. */
     Step previewed(String... words) {
         return action == null
                 ? this
