@@ -370,12 +370,14 @@ public record RequestContext(
 
     /**
      * Returns a policy from this request if all gateways can evaluate it. Fails with {@code error} if a condition key
-     * is unknown, and with NotImplemented if a gateway of release 0.1 could misread it.
+     * is misspelled, and with NotImplemented if a gateway of release 0.1 could misread it.
      */
     public PolicyDocument requireSupported(PolicyDocument policy, S3Error error) {
-        S3Error.NOT_IMPLEMENTED.throwIf(
-                policy.needsUpgrade() && !gateway().keyRing().isKnownToExist(),
-                "Policies with kms: or aws:TokenIssueTime need 'radosgw-admin upgrade finalize' in all zones.");
+        if (policy.needsUpgrade() && !gateway().keyRing().isKnownToExist()) {
+            throw S3Error.NOT_IMPLEMENTED.exception(
+                    "A policy with " + policy.namesNeedingUpgrade().getFirst()
+                            + " needs 'radosgw-admin upgrade finalize' in all zones.");
+        }
         return policy.requireKnownKeys(error);
     }
 }

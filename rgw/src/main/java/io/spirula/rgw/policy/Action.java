@@ -267,7 +267,8 @@ public enum Action {
         return matching;
     }
 
-    private static Predicate<String> matcher(String pattern, EvaluationBudget budget) {
+    /** Returns a test for names in lower case. */
+    static Predicate<String> matcher(String pattern, EvaluationBudget budget) {
         String start = pattern.endsWith("*") ? pattern.substring(0, pattern.length() - 1) : pattern;
         if (start.contains("*") || start.contains("?")) {
             WildcardPattern wildcards = WildcardPattern.of(pattern);
@@ -282,8 +283,22 @@ public enum Action {
             case GET_BUCKET_ENCRYPTION -> "s3:getencryptionconfiguration";
             case PUT_BUCKET_ENCRYPTION -> "s3:putencryptionconfiguration";
             case MODIFY_ROLE_TRUST_POLICY -> "iam:updateassumerolepolicy";
+            case ADD_CLIENT_ID_TO_OIDC_PROVIDER -> "iam:addclientidtoopenidconnectprovider";
+            case CREATE_OIDC_PROVIDER -> "iam:createopenidconnectprovider";
+            case DELETE_OIDC_PROVIDER -> "iam:deleteopenidconnectprovider";
+            case GET_OIDC_PROVIDER -> "iam:getopenidconnectprovider";
+            case LIST_OIDC_PROVIDERS -> "iam:listopenidconnectproviders";
+            case REMOVE_CLIENT_ID_FROM_OIDC_PROVIDER -> "iam:removeclientidfromopenidconnectprovider";
+            case UPDATE_OIDC_PROVIDER_THUMBPRINT -> "iam:updateopenidconnectproviderthumbprint";
             default -> lowerCase;
         };
+    }
+
+    /** Returns whether release 0.1 would miss this action, which the pattern matches, or fail on the pattern. */
+    boolean isNewIn(String pattern, Set<Action> matches, EvaluationBudget budget) {
+        return text.contains("OIDC")
+                ? !matcher(pattern.toLowerCase(Locale.ROOT), budget).test(lowerCase)
+                : text.startsWith("kms:") && matches.stream().allMatch(other -> other.text.startsWith("kms:"));
     }
 
     /** Returns the name in policies, such as {@code s3:GetObject}. */

@@ -2,6 +2,7 @@ package io.spirula.rgw.policy;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** An ARN whose parts may contain wildcards and variables. Each part is compared on its own. */
 record ArnPattern(
@@ -10,6 +11,8 @@ record ArnPattern(
         PolicyStringTemplate region,
         PolicyStringTemplate account,
         PolicyStringTemplate resource) {
+
+    private static final PolicyStringTemplate ANY = PolicyStringTemplate.of("*", false);
 
     /**
      * Parses a pattern; {@code *} alone matches every ARN. Throws {@link IllegalArgumentException} if it is not one.
@@ -45,6 +48,26 @@ record ArnPattern(
     /** Returns this pattern with another account, which may be a wildcard. */
     ArnPattern ofAccount(String pattern) {
         return new ArnPattern(partition, service, region, PolicyStringTemplate.of(pattern, false), resource);
+    }
+
+    /** Returns this pattern for all partitions. */
+    ArnPattern inAnyPartition() {
+        return new ArnPattern(ANY, service, region, account, resource);
+    }
+
+    /** Returns this pattern for all regions. */
+    ArnPattern inAnyRegion() {
+        return new ArnPattern(partition, service, ANY, account, resource);
+    }
+
+    /** Returns this pattern with {@code *} in place of the variables with some keys. */
+    ArnPattern withWildcardsFor(Set<String> keys) {
+        return new ArnPattern(
+                partition.withWildcardsFor(keys),
+                service.withWildcardsFor(keys),
+                region.withWildcardsFor(keys),
+                account.withWildcardsFor(keys),
+                resource.withWildcardsFor(keys));
     }
 
     boolean matches(Arn arn, ConditionContext environment) {

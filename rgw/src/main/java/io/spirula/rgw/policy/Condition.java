@@ -4,9 +4,20 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
-/** A condition of a statement: the values of a key in the request must match, or not match, those of the policy. */
-record Condition(ConditionOperator operator, Quantifier quantifier, boolean ifExists, String key, List<Value> values) {
+/**
+ * A condition of a statement: the values of a key in the request must match, or not match, those of the policy.
+ *
+ * @param assumed the result for all requests if the gateway does not support the key; otherwise null
+ */
+record Condition(
+        ConditionOperator operator,
+        Quantifier quantifier,
+        boolean ifExists,
+        String key,
+        List<Value> values,
+        @Nullable Boolean assumed) {
     /** The set operator of a condition: whether any or all of the request's values for the key must match. */
     enum Quantifier {
         /** One value must match one of the policy's. With a negated operator, no value may match. */
@@ -38,6 +49,9 @@ record Condition(ConditionOperator operator, Quantifier quantifier, boolean ifEx
             "s3:dataaccesspointaccount");
 
     boolean holds(ConditionContext environment) {
+        if (assumed != null) {
+            return assumed;
+        }
         List<String> actual = environment.values(key);
         if (operator == ConditionOperator.NULL) {
             return matches(Boolean.toString(actual.isEmpty()), environment);

@@ -1,18 +1,27 @@
 package io.spirula.rgw.policy;
 
-import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
-/** The policy condition keys that the gateway supports. A statement with any other key would never take effect. */
+/** Tells the policy condition keys that the gateway sets from those that only AWS sets, and from misspelled ones. */
 final class ConditionKeys {
+    /** What the gateway knows about a key. */
+    enum Support {
+        SUPPORTED,
+        /** The gateway sets the key, but release 0.1 does not. */
+        NEW,
+        /** AWS may set the key, so the gateway cannot know whether a condition with the key would hold. */
+        UNSUPPORTED,
+        MISSPELLED
+    }
+
+    /** The last key is the subject of a web identity's session, after {@code jwt} or the provider's address. */
     private static final Pattern OF_REQUESTS = anyOf("""
-            aws:(CurrentTime|EpochTime|Referer|ResourceAccount|SecureTransport|TokenIssueTime|UserAgent|userid|username)
+            aws:(CurrentTime|EpochTime|Referer|ResourceAccount|SecureTransport|UserAgent|userid|username)
             aws:Principal(Account|Arn|IsAWSService|Type|Tag/.+) aws:Source(Account|Arn|Ip) sts:authentication
             s3:(authType|delimiter|if-match|if-none-match|max-keys|prefix|signatureAge|signatureversion|VersionId)
             s3:(ExistingObjectTag/.+|ObjectCreationOperation|RequestObjectTag(Keys|/.+)|ResourceAccount|x-amz-.+)
             s3:object-lock-(legal-hold|mode|remaining-retention-days|retain-until-date)
-            jwt:(sub|email|preferred_username) kms:EncryptionContext(Keys|:.+)
+            jwt:(email|preferred_username) (?!aws:|iam:|s3:|sns:|sts:)[^:]+:sub
             """);
 
     /** The condition keys of AssumeRole requests, including OIDC claims, which begin with the provider's address. */
@@ -21,10 +30,21 @@ final class ConditionKeys {
             (?!aws:|iam:|s3:|sns:|sts:)[^:]+:.+
             """);
 
-    /** The keys that release 0.1 never sets, so that a Deny with them would not apply there. */
-    private static final Pattern NEW = anyOf("aws:TokenIssueTime kms:EncryptionContext.*");
+    private static final Pattern NEW = anyOf("aws:TokenIssueTime kms:EncryptionContext(Keys|:.+)");
 
-    private static final Pattern VARIABLE = Pattern.compile("\\$\\{(\\w[^,}]*)");
+    /** The other global keys and keys of S3 in AWS's reference, and all keys of other services. */
+    private static final Pattern UNSUPPORTED = anyOf("""
+            aws:(AssumedRoot|CalledVia(AWSMCP|First|Last)?|ChatbotSourceArn|Ec2InstanceSource(PrivateIPv4|Vpc))
+            aws:(FederatedProvider|IsMcpServiceAction|MultiFactorAuth(Age|Present)|PrincipalServiceName(sList)?)
+            aws:(Principal|Resource|Source|Vpce)Org(ID|Paths) aws:(RequestedRegion|(Request|Resource)Tag/.+|TagKeys)
+            aws:Source(Identity|Owner|Vpc|VpcArn|Vpce) aws:(ViaAWS(MCP)?Service|VpcSourceIp|VpceAccount)
+            s3:AccessGrant(Scope|sInstanceArn|sLocationScope) s3:AccessPoint(NetworkOrigin|Tag/.+) s3:BucketTag/.+
+            s3:DataAccessPoint(Account|Arn) s3:(Existing|Request)Job(Operation|Priority) s3:JobSuspendedCause
+            s3:(annotation-prefix|deliverySourceArn|destinationRegion|InventoryAccessibleOptionalFields)
+            s3:(isReplicationPauseRequest|LocationConstraint|logType|max-annotation-results|TlsVersion)
+            s3:(object-lock-event-hold(-duration-days)?|resourceArnBeingAuthorized)
+            (?!aws:|s3:)[^:\\s]+:.+
+            """);
 
     private ConditionKeys() {}
 
@@ -32,34 +52,15 @@ final class ConditionKeys {
         return Pattern.compile(words.strip().replaceAll("\\s+", "|"), Pattern.CASE_INSENSITIVE);
     }
 
-    /** Returns the keys in a policy's conditions and variables that never have a value. */
-    static Stream<String> unknown(String text, List<Statement> statements) {
-        return Stream.concat(
-                variables(text).filter(key -> !isKnown(key, true)),
-                statements.stream().flatMap(ConditionKeys::unknown));
-    }
-
-    private static Stream<String> unknown(Statement statement) {
-        boolean ofSessions = !statement.actions().inverted()
-                && statement.actions().members().stream()
-                        .allMatch(action -> action.toString().startsWith("sts:"));
-        return statement.conditions().stream().map(Condition::key).filter(key -> !isKnown(key, ofSessions));
-    }
-
-    private static boolean isKnown(String key, boolean ofSessions) {
-        return OF_REQUESTS.matcher(key).matches()
-                || ofSessions && OF_ASSUME_ROLE.matcher(key).matches();
-    }
-
-    /** Returns whether a policy's conditions or variables have a key that release 0.1 lacks. */
-    static boolean hasNew(String text, List<Statement> statements) {
-        Stream<String> keys = statements.stream()
-                .flatMap(statement -> statement.conditions().stream())
-                .map(Condition::key);
-        return Stream.concat(variables(text), keys).anyMatch(NEW.asMatchPredicate());
-    }
-
-    private static Stream<String> variables(String text) {
-        return VARIABLE.matcher(text).results().map(match -> match.group(1).strip());
+    /** Classifies a key of a statement. {@code ofSessions} says that the statement applies only to actions of STS. */
+    static Support support(String key, boolean ofSessions) {
+        if (NEW.matcher(key).matches()) {
+            return Support.NEW;
+        }
+        if (OF_REQUESTS.matcher(key).matches()
+                || ofSessions && OF_ASSUME_ROLE.matcher(key).matches()) {
+            return Support.SUPPORTED;
+        }
+        return UNSUPPORTED.matcher(key).matches() ? Support.UNSUPPORTED : Support.MISSPELLED;
     }
 }

@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 public final class PolicyDocument {
     private final String text;
     private final List<Statement> statements;
-    private final boolean namesKms;
+    private final PolicyFindings findings;
 
-    private PolicyDocument(String text, List<Statement> statements, boolean namesKms) {
+    private PolicyDocument(String text, List<Statement> statements, PolicyFindings findings) {
         this.text = text;
-        this.namesKms = namesKms;
+        this.findings = findings;
         this.statements = statements;
     }
 
@@ -59,7 +59,7 @@ public final class PolicyDocument {
     static PolicyDocument of(PolicyParser.PolicyType kind, String text) {
         PolicyParser parser = new PolicyParser(kind);
         List<Statement> statements = parser.parse(text);
-        return new PolicyDocument(text, statements, parser.namesKms());
+        return new PolicyDocument(text, statements, parser.findings());
     }
 
     /**
@@ -72,12 +72,12 @@ public final class PolicyDocument {
     }
 
     /**
-     * Checks a policy before it is stored, and returns it. Fails with {@code error} if it uses an unsupported condition
-     * key.
+     * Checks a policy before it is stored, and returns it. Fails with {@code error} if it uses a condition key that
+     * neither the gateway nor AWS has.
      */
     public PolicyDocument requireKnownKeys(S3Error error) {
-        ConditionKeys.unknown(text, statements).findFirst().ifPresent(key -> {
-            throw error.exception("The gateway does not support the condition key " + key);
+        findings.misspelledKeys().stream().findFirst().ifPresent(key -> {
+            throw error.exception("Policy has an invalid condition key: " + key);
         });
         return this;
     }
@@ -101,12 +101,25 @@ public final class PolicyDocument {
                         statements.stream()
                                 .map(statement -> statement.withoutGrantsTo(reused))
                                 .toList(),
-                        namesKms);
+                        findings);
     }
 
-    /** Returns whether release 0.1 cannot parse the policy's actions, or would ignore one of its condition keys. */
+    /** Returns whether release 0.1 cannot parse the policy, or would evaluate it less strictly. */
     public boolean needsUpgrade() {
-        return namesKms || ConditionKeys.hasNew(text, statements);
+        return !findings.newSinceFirstRelease().isEmpty();
+    }
+
+    /** Returns the names in the policy because of which it {@link #needsUpgrade}. */
+    public List<String> namesNeedingUpgrade() {
+        return List.copyOf(findings.newSinceFirstRelease());
+    }
+
+    /**
+     * Returns the actions, resources, principals, condition keys and variables of the policy that the gateway lacks.
+     * They grant nothing, and a Deny applies wherever it might on AWS.
+     */
+    public List<String> unsupportedNames() {
+        return List.copyOf(findings.unsupported());
     }
 
     /** Returns the document as the client sent it. */
@@ -206,7 +219,13 @@ public final class PolicyDocument {
             Statement statement = statements.get(i);
             environment.budget().spend(statement.steps());
             if (statement.evaluate(identity, action, resource, environment) == PolicyDecision.DENY) {
-                return Optional.of((i + 1) + (statement.sid().isEmpty() ? "" : " (" + statement.sid() + ")"));
+                return Optional.of((i + 1)
+                        + (statement.sid().isEmpty() ? "" : " (" + statement.sid() + ")")
+                        + statement.conditions().stream()
+                                .filter(condition -> condition.assumed() != null)
+                                .map(condition -> ", with the unsupported condition key " + condition.key() + ",")
+                                .findFirst()
+                                .orElse(""));
             }
         }
         return Optional.empty();

@@ -15,12 +15,21 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Parses a policy's JSON into statements. Refuses invalid documents with an error that names the element. */
+/**
+ * Parses a policy's JSON into statements. Refuses invalid documents with an error that names the element.
+ *
+ * <p>A policy that is written for AWS may name things that the gateway lacks. The parser gives each of them the meaning
+ * that grants least: an Allow applies only where it would apply on AWS whatever the unknown values are, and a Deny
+ * applies wherever it might.
+ */
 final class PolicyParser {
     /** The kind of resource that a policy is attached to. Decides which elements the policy must and may have. */
     sealed interface PolicyType {
@@ -56,6 +65,18 @@ final class PolicyParser {
 
     private static final int MAX_CHARS = 20 << 10;
 
+    private static final Pattern AMAZONS_ACCOUNT = Pattern.compile("[0-9]{12}|aws");
+
+    /** An ARN without its last parts, which IAM completes with wildcards. */
+    private static final Pattern INCOMPLETE_ARN = Pattern.compile("arn:[^:]+:[^:]+(:\\*|:[^:]*:\\*)?");
+
+    /**
+     * The properties of a statement that decide the meaning of its resources and conditions.
+     *
+     * @param ofSessions whether the statement applies only to actions of STS
+     */
+    private record Scope(boolean denies, boolean ofSessions) {}
+
     private final PolicyType kind;
     /**
      * Limits the work of parsing to that of one access decision, because any decision may have to parse the policy
@@ -66,7 +87,7 @@ final class PolicyParser {
     /** True if the document's version has policy variables. */
     private boolean variables;
 
-    private boolean namesKms;
+    private final PolicyFindings findings = new PolicyFindings();
 
     PolicyParser(PolicyType kind) {
         this.kind = kind;
@@ -106,7 +127,10 @@ final class PolicyParser {
         Set<String> sids = new HashSet<>();
         for (JsonNode statement : statements) {
             if (statement.has("Sid") && !sids.add(statement.get("Sid").asText())) {
-                throw invalid("Statement IDs (Sid) in a single policy must be unique");
+                if (!statement.get("Sid").asText().isEmpty()) {
+                    throw invalid("Statement IDs (Sid) in a single policy must be unique");
+                }
+                findings.newSinceFirstRelease().add("several empty Sids");
             }
         }
     }
@@ -122,13 +146,24 @@ final class PolicyParser {
             case "" -> throw missing("Effect");
             default -> throw invalid("Invalid effect: " + node.get("Effect").asText());
         };
+        String sid = node.path("Sid").asText();
+        ElementMatcher<Principal> principals = principals(node, effect);
+        ElementMatcher<Action> actions = selection(node, "Action", this::actions);
+        if (kind instanceof PolicyType.OfIdentity
+                && !actions.inverted()
+                && actions.members().isEmpty()) {
+            // The statement applies to no request, and its resources and conditions follow another service's rules.
+            return new Statement(
+                    sid, effect, principals, actions, selection(node, "Resource", any -> List.of()), List.of());
+        }
+        Scope scope = new Scope(
+                effect == PolicyDecision.DENY,
+                kind instanceof PolicyType.OfRoleTrust
+                        || !actions.inverted()
+                                && actions.members().stream()
+                                        .allMatch(action -> action.toString().startsWith("sts:")));
         return new Statement(
-                node.path("Sid").asText(),
-                effect,
-                principals(node, effect),
-                selection(node, "Action", this::actions),
-                resources(node),
-                conditions(node.path("Condition")));
+                sid, effect, principals, actions, resources(node, scope), conditions(node.path("Condition"), scope));
     }
 
     /** Parses an element or its Not form. Fails if a statement has both or none. */
@@ -172,6 +207,11 @@ final class PolicyParser {
                 if (principal == null) {
                     throw invalid("Invalid principal in policy: \"" + type.getKey() + "\": \"" + text + "\"");
                 }
+                if (principal instanceof Principal.Unsupported) {
+                    findings.addUnsupported(text);
+                } else if (principal instanceof Principal.FederatedProvider && !text.startsWith("arn:")) {
+                    findings.newSinceFirstRelease().add(text);
+                }
                 principals.add(principal);
             }
         }
@@ -183,62 +223,106 @@ final class PolicyParser {
     }
 
     private Stream<Action> actions(String pattern) {
-        Set<Action> actions;
         try {
-            actions = pattern.equals("*") || pattern.contains(":") ? Action.matching(pattern, budget) : Set.of();
+            Set<Action> actions =
+                    pattern.equals("*") || pattern.contains(":") ? Action.matching(pattern, budget) : Set.of();
+            if (actions.isEmpty()) {
+                // S3 refuses the actions of other services in a bucket policy, too.
+                boolean exists = UnsupportedActions.ofOtherService(pattern)
+                        ? !(kind instanceof PolicyType.OfBucket)
+                        : pattern.contains(":") && UnsupportedActions.ofOwnService(pattern, budget);
+                if (!exists) {
+                    throw invalid("Policy has invalid action: " + pattern);
+                }
+                findings.addUnsupported(pattern);
+            } else if (actions.stream().anyMatch(action -> action.isNewIn(pattern, actions, budget))) {
+                findings.newSinceFirstRelease().add(pattern);
+            }
+            return actions.stream();
         } catch (EvaluationBudget.ExhaustedException e) {
             throw invalid("The policy's actions have too many wildcards");
         }
-        if (actions.isEmpty()) {
-            throw invalid("Policy has invalid action: " + pattern);
-        }
-        namesKms |= actions.stream().allMatch(action -> action.toString().startsWith("kms:"));
-        return actions.stream();
     }
 
-    /** Returns whether the parsed policy has an action pattern that matches only actions of KMS. */
-    boolean namesKms() {
-        return namesKms;
+    /** Returns the findings in the parsed policy. */
+    PolicyFindings findings() {
+        return findings;
     }
 
-    private ElementMatcher<ArnPattern> resources(JsonNode statement) {
+    private ElementMatcher<ArnPattern> resources(JsonNode statement, Scope scope) {
         if (kind instanceof PolicyType.OfRoleTrust) {
             forbid(statement, "Resource");
             return ElementMatcher.everything();
         }
-        ElementMatcher<ArnPattern> resources = selection(
+        return selection(
                 statement,
                 "Resource",
-                node -> texts(node, "Resource").stream().map(this::resource).toList());
-        if (kind instanceof PolicyType.OfBucket target
-                && !resources.inverted()
-                && !resources.members().stream().allMatch(pattern -> pattern.reachesBucket(target.bucket()))) {
-            throw invalid("Policy has invalid resource: " + statement.get("Resource"));
-        }
-        return resources;
+                node -> texts(node, "Resource").stream()
+                        .flatMap(text -> resource(text, statement, scope).stream())
+                        .toList());
     }
 
-    private ArnPattern resource(String text) {
-        ArnPattern pattern;
+    /** Parses a member of Resource or NotResource. The result is empty if the member must match nothing. */
+    private Optional<ArnPattern> resource(String text, JsonNode statement, Scope scope) {
+        boolean inverted = statement.has("NotResource");
+        ArnPattern pattern = arnPattern(text);
+        String account = pattern.account().widest().text();
+        boolean any = account.isEmpty() || account.equals("*");
+        String own = switch (kind) {
+            case PolicyType.OfBucket bucket -> bucket.tenant();
+            case PolicyType.OfIdentity identity -> identity.tenant();
+            default -> null;
+        };
+        boolean ofS3 = pattern.service().widest().text().equals("s3");
+        // A member of an account may name the buckets of any tenant, even of one whose name has twelve digits.
+        boolean ofAmazon = AMAZONS_ACCOUNT.matcher(account).matches() && (own == null ? !ofS3 : !account.equals(own));
+        if (own != null && !any && !ofAmazon && !account.equals(own)) {
+            throw invalid("Policy of tenant \"" + own + "\" has invalid resource of another tenant: " + text);
+        }
+        if (kind instanceof PolicyType.OfBucket target
+                && !inverted
+                && (ofAmazon || !pattern.reachesBucket(target.bucket()))) {
+            throw invalid("Policy has invalid resource: " + statement.get("Resource"));
+        }
+        Set<String> unsupportedKeys = unsupportedVariables(text, scope);
+        boolean ofOtherPartition = !pattern.partition().widest().matches("aws");
+        if (ofAmazon || ofOtherPartition) {
+            findings.addUnsupported(text);
+        }
+        boolean isUncertain = ofAmazon || ofOtherPartition || !unsupportedKeys.isEmpty();
+        // An ARN of S3 with an account names an access point or a job, which is none of the gateway's resources.
+        if (isUncertain && scope.denies() == inverted || ofAmazon && ofS3) {
+            return Optional.empty();
+        }
+        pattern = pattern.withWildcardsFor(unsupportedKeys);
+        pattern = ofOtherPartition ? pattern.inAnyPartition() : pattern;
+        pattern = ofAmazon ? pattern.inAnyRegion() : pattern;
+        return Optional.of(pattern.ofAccount(own != null ? own : any || ofAmazon ? "*" : account));
+    }
+
+    private ArnPattern arnPattern(String text) {
+        String whole = text;
+        if (kind instanceof PolicyType.OfIdentity
+                && INCOMPLETE_ARN.matcher(text).matches()) {
+            findings.newSinceFirstRelease().add(text);
+            whole += ":*".repeat(6 - text.split(":", -1).length);
+        }
         try {
-            pattern = ArnPattern.of(text, variables);
+            return ArnPattern.of(whole, variables);
         } catch (IllegalArgumentException e) {
             throw invalid("Policy has invalid resource: " + text);
         }
-        String account = pattern.account().widest().text();
-        boolean any = account.isEmpty() || account.equals("*");
-        String tenant = switch (kind) {
-            case PolicyType.OfBucket bucket -> bucket.tenant();
-            case PolicyType.OfIdentity identity when identity.tenant() != null -> identity.tenant();
-            default -> any ? "*" : account;
-        };
-        if (!any && !account.equals(tenant)) {
-            throw invalid("Policy of tenant \"" + tenant + "\" has invalid resource of another tenant: " + text);
-        }
-        return pattern.ofAccount(tenant);
     }
 
-    private List<Condition> conditions(JsonNode node) {
+    /** Returns the keys of a valid text's variables whose values the gateway cannot know. */
+    private Set<String> unsupportedVariables(String text, Scope scope) {
+        return PolicyStringTemplate.of(text, variables)
+                .keys()
+                .filter(key -> findings.addKey(key, scope.ofSessions()))
+                .collect(Collectors.toSet());
+    }
+
+    private List<Condition> conditions(JsonNode node, Scope scope) {
         if (!node.isObject() && !node.isMissingNode()) {
             throw invalid("Invalid Condition: " + node);
         }
@@ -248,13 +332,13 @@ final class PolicyParser {
                 throw invalid("Invalid Condition " + operator.getKey() + ": " + operator.getValue());
             }
             for (Map.Entry<String, JsonNode> key : operator.getValue().properties()) {
-                conditions.add(condition(operator.getKey(), key.getKey(), key.getValue()));
+                conditions.add(condition(operator.getKey(), key.getKey(), key.getValue(), scope));
             }
         }
         return conditions;
     }
 
-    private Condition condition(String type, String key, JsonNode node) {
+    private Condition condition(String type, String key, JsonNode node, Scope scope) {
         String name = type.substring(type.indexOf(':') + 1);
         Quantifier quantifier = switch (type.substring(0, type.length() - name.length())) {
             case "" -> Quantifier.DEFAULT;
@@ -271,12 +355,16 @@ final class PolicyParser {
         List<Condition.Value> values = new ArrayList<>();
         for (String text : texts(node, key)) {
             try {
-                values.add(new Condition.Value(text, operator.value(text, variables)));
+                ConditionOperator.ValueMatcher matcher = operator.value(text, variables);
+                boolean assumed = scope.denies() != operator.negated();
+                values.add(new Condition.Value(
+                        text, unsupportedVariables(text, scope).isEmpty() ? matcher : (actual, context) -> assumed));
             } catch (IllegalArgumentException e) {
                 throw invalid("Invalid value of " + key + " in Condition " + type + ": " + text);
             }
         }
-        return new Condition(operator, quantifier, ifExists, key, values);
+        Boolean assumed = findings.addKey(key, scope.ofSessions()) ? scope.denies() : null;
+        return new Condition(operator, quantifier, ifExists, key, values, assumed);
     }
 
     /** Returns the members of an array, or the node itself. */

@@ -2,7 +2,9 @@ package io.spirula.rgw.policy;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A text of a policy that may contain wildcards and variables, such as <code>home/${aws:username}/*</code>. A variable
@@ -106,6 +108,20 @@ record PolicyStringTemplate(List<Part> parts) {
             }
         }
         return false;
+    }
+
+    /** Returns the condition keys of the variables. */
+    Stream<String> keys() {
+        return parts.stream().filter(Variable.class::isInstance).map(part -> ((Variable) part).key());
+    }
+
+    /** Returns this template with {@code *} in place of the variables with some keys. */
+    PolicyStringTemplate withWildcardsFor(Set<String> keys) {
+        return new PolicyStringTemplate(parts.stream()
+                .map(part -> part instanceof Variable variable && keys.contains(variable.key())
+                        ? new Constant(WildcardPattern.ALL)
+                        : part)
+                .toList());
     }
 
     /**

@@ -23,6 +23,9 @@ sealed interface Principal {
 
     record CanonicalUser(String id) implements Principal {}
 
+    /** A kind of principal that only AWS has, such as a SAML provider. */
+    record Unsupported() implements Principal {}
+
     default boolean matches(Identity identity) {
         return switch (this) {
             case Everyone() -> !(identity instanceof Identity.Service);
@@ -41,6 +44,7 @@ sealed interface Principal {
                 identity instanceof Identity.WebIdentity user && url.equals(user.provider());
             case Service(String name) -> identity instanceof Identity.Service service && name.equals(service.name());
             case CanonicalUser(String id) -> identity.owns(id);
+            case Unsupported() -> false;
         };
     }
 
@@ -82,11 +86,20 @@ sealed interface Principal {
     static @Nullable Principal parse(String type, String text) {
         return switch (type) {
             case "AWS" -> text.equals("*") ? new Everyone() : aws(text);
-            case "Federated" -> aws(text) instanceof FederatedProvider provider ? provider : null;
+            case "Federated" -> federated(text);
             case "Service" -> new Service(text);
             case "CanonicalUser" -> new CanonicalUser(text);
             default -> null;
         };
+    }
+
+    /** Parses the ARN of a provider, or the host name by which AWS knows one, such as accounts.google.com. */
+    private static @Nullable Principal federated(String text) {
+        if (text.matches("[a-z0-9-]+\\.[a-z0-9.-]+")) {
+            return new FederatedProvider(text);
+        }
+        Principal principal = aws(text);
+        return principal instanceof FederatedProvider || principal instanceof Unsupported ? principal : null;
     }
 
     private static @Nullable Principal aws(String text) {
@@ -105,6 +118,7 @@ sealed interface Principal {
             case "role" -> new Role(arn.account(), name);
             case "assumed-role" -> new RoleSession(arn.account(), name);
             case "oidc-provider" -> new FederatedProvider(name);
+            case "saml-provider", "federated-user" -> new Unsupported();
             default -> null;
         };
     }

@@ -141,11 +141,13 @@ class BoundariesTest {
     @CsvSource({
         "AWS:sourceip, x, 200",
         "s3:ExistingObjectTag/a, ${aws:username}, 200",
-        "s3:TlsVersion, x, 400",
-        "aws:RequestTag/a, x, 400",
+        "aws:SourceVpc, x, 200",
+        "aws:SourceVpcs, x, 400",
+        "s3:prefixes, x, 400",
         "s3:prefix, ${aws:other}, 400"
     })
-    void aPolicyNamesOnlyKeysThatRequestsHave(String key, String value, int status) {
+    void aPolicyNamesOnlyKeysThatExist(String key, String value, int status) {
+        s3.gateway.keyRing().exists().join(); // A daemon creates the ring at its start.
         String condition = "[{\"Condition\":{\"StringEquals\":{\"%s\":\"%s\"}},".formatted(key, value);
         String policy = IamFixture.policy("Deny", "s3:*", "*").replace("[{", condition);
         iam.member("root1", "ann");
