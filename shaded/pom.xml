@@ -87,6 +87,7 @@
               <relocation><pattern>com.nimbusds.</pattern><shadedPattern>${shaded.package}.com.nimbusds.</shadedPattern></relocation>
               <relocation><pattern>com.google.re2j.</pattern><shadedPattern>${shaded.package}.com.google.re2j.</shadedPattern></relocation>
               <relocation><pattern>com.dynatrace.</pattern><shadedPattern>${shaded.package}.com.dynatrace.</shadedPattern></relocation>
+              <relocation><pattern>org.snakeyaml.</pattern><shadedPattern>${shaded.package}.org.snakeyaml.</shadedPattern></relocation>
             </relocations>
           </configuration>
         </plugin>

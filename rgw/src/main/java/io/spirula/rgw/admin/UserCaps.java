@@ -62,7 +62,7 @@ public final class UserCaps {
     }
 
     /** Adds capabilities in the form {@code users=read,write;usage=*}, or removes them. */
-    static User change(User user, String text, boolean add) {
+    public static User change(User user, String text, boolean add) {
         User changed = user;
         for (String part : text.split(";")) {
             String cap = part.strip();

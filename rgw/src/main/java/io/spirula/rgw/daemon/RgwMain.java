@@ -23,6 +23,7 @@ import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.HostName;
 import io.spirula.common.config.OptionSupportCheck;
+import io.spirula.common.config.RgwConf;
 import io.spirula.common.config.SystemNameService;
 import io.spirula.common.daemon.CrashReporter;
 import io.spirula.common.daemon.DaemonCommandLine;
@@ -43,10 +44,13 @@ import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosEnvironment;
 import io.spirula.librados.RadosException;
+import io.spirula.rgw.admin.UserAdmin;
 import io.spirula.rgw.crypt.EncryptAllRecord;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.provision.Declared;
+import io.spirula.rgw.provision.Provisioner;
 import io.spirula.rgw.repair.DamagedIndexMonitor;
 import io.spirula.rgw.s3.TrustedProxyHeaders;
 import io.spirula.rgw.store.GatewayStore;
@@ -93,6 +97,7 @@ public final class RgwMain {
     private static final Logger LOG = LoggerFactory.getLogger(RgwMain.class);
     private static final String STANDALONE = "--standalone";
     private static final String IF_EMPTY = "--if-empty";
+    private static final String PROVISION = "--provision";
     private static final String PORT = "--port";
     private static final String ACCESS_KEY = "--access-key";
     private static final String SECRET_KEY = "--secret-key";
@@ -126,6 +131,7 @@ public final class RgwMain {
     private final StandaloneAdministration administration;
     private final boolean hasRoot;
     private final Consumer<Started> started;
+    private final List<Declared> declared;
     private final List<NettyReactor> reactors = new ArrayList<>();
     private boolean hasListened;
 
@@ -153,6 +159,14 @@ public final class RgwMain {
         this.program = program;
         this.options = options;
         this.config = options.config();
+        String file = options.values().get(PROVISION);
+        if (file != null && file.isEmpty()) {
+            throw new ConfigException(PROVISION + " needs a file");
+        }
+        this.declared = StartupProvisioning.read(
+                file == null ? config : config.with(Map.of(RgwConf.RGW_PROVISION_FILE.name(), file)),
+                System.getenv(),
+                hasRoot);
     }
 
     public static void main(String[] args) {
@@ -218,7 +232,7 @@ public final class RgwMain {
             return DaemonCommandLine.parse(
                     args,
                     EntityType.CLIENT,
-                    Set.of(STANDALONE, IF_EMPTY, PORT, ACCESS_KEY, SECRET_KEY),
+                    Set.of(STANDALONE, IF_EMPTY, PROVISION, PORT, ACCESS_KEY, SECRET_KEY),
                     System.getenv());
         } catch (ConfigException e) {
             throw new ConfigException(e.getMessage() + " (see radosgw --help)", e);
@@ -431,12 +445,8 @@ public final class RgwMain {
             }
             InitialAdminUser first = new InitialAdminUser(gateway.objects(), hasRoot);
             boolean generates = hasRoot && given == null && !await(first.hasKey());
-            // Clients that wait for the port can use the key as soon as it is open.
-            // In a zone that is not the master, the users are those of the master.
-            User.AccessKey key =
-                    (hasRoot || given != null) && gateway.site().membership().isMaster()
-                            ? await(first.find(given))
-                            : null;
+            // Clients that wait for the port can use the keys and the buckets as soon as it is open.
+            User.AccessKey key = provision(gateway, reactor, first, given);
             List<String> urls = new ArrayList<>();
             List<String> reportedUrls = new ArrayList<>();
             for (FrontendEndpoint endpoint : endpoints) {
@@ -472,6 +482,30 @@ public final class RgwMain {
                     CompletableFuture.allOf().thenComposeAsync(unused -> gateway.flushUsage(), reactor));
             await(drained.thenComposeAsync(unused -> gateway.flushUsage(), reactor), STOP_TIMEOUT);
         }
+    }
+
+    /**
+     * Stores the first user and the declarations. Returns that user's key, or null if the gateway does not manage it.
+     */
+    private User.@Nullable AccessKey provision(
+            GatewayServer gateway, NettyReactor reactor, InitialAdminUser first, User.@Nullable AccessKey given)
+            throws InterruptedException {
+        if (!gateway.site().membership().isMaster()) {
+            if (!declared.isEmpty()) {
+                LOG.warn("nothing is provisioned here, because users and buckets come from the master zone");
+            }
+            return null;
+        }
+        var startup = new StartupProvisioning(gateway.objects(), reactor, UserAdmin.UserDefaults.of(config), declared);
+        User root = hasRoot || given != null
+                ? new User(User.FIRST, "").withKeys(Stream.ofNullable(given).toList())
+                : null;
+        Duration timeout = STORE_TIMEOUT.plusSeconds(declared.size());
+        Provisioner planned =
+                await(CompletableFuture.allOf().thenComposeAsync(unused -> startup.plan(root), reactor), timeout);
+        User.AccessKey key = root == null ? null : await(first.find(given));
+        await(CompletableFuture.allOf().thenComposeAsync(unused -> startup.commit(planned), reactor), timeout);
+        return key;
     }
 
     private static void warnOfWeakSettings(Config config, User.@Nullable AccessKey rootKey) {

@@ -2,9 +2,12 @@ package io.spirula.rgw.iam;
 
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.policy.Arn;
+import io.spirula.rgw.policy.PolicyDocument;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A customer-managed policy. Its default version applies to the users, groups and roles that it is attached to.
@@ -25,10 +28,22 @@ public record CustomerPolicy(
         int lastNumber,
         List<Version> versions)
         implements IamEntityRegistry.IamEntity {
+    /** The maximum number of policies of an account or a tenant. */
+    public static final int MAX_OWNED = 1500;
+
     private static final int MAX_VERSIONS = 5;
+    private static final int MAX_DOCUMENT = 6144;
 
     /** A version of a policy. Its ID is {@code v} and a number. */
     public record Version(String id, long createdMs, String document) {}
+
+    /** Parses the document of a new version like {@link PolicyDocument#ofIdentity}, and checks its length. */
+    public static PolicyDocument parse(String text, @Nullable String tenant) {
+        S3Error.LIMIT_EXCEEDED.throwIf(
+                text.chars().filter(c -> !Character.isWhitespace(c)).count() > MAX_DOCUMENT,
+                "A managed policy has up to " + MAX_DOCUMENT + " characters besides white space.");
+        return PolicyDocument.ofIdentity(text, tenant);
+    }
 
     /** Returns the unique lookup key of a policy, which consists of its account or tenant and its name. */
     public static String key(String owner, String name) {
@@ -66,6 +81,14 @@ public record CustomerPolicy(
                 asDefault ? added.id : defaultVersionId,
                 lastNumber + 1,
                 Stream.concat(Stream.of(added), versions.stream()));
+    }
+
+    /** Returns this policy without its oldest version besides the default one, if it has five. */
+    public CustomerPolicy withRoomForVersion() {
+        Version oldest = versions.getLast().id.equals(defaultVersionId) ? null : versions.getLast();
+        return versions.size() < MAX_VERSIONS
+                ? this
+                : withoutVersion(Objects.requireNonNullElse(oldest, versions.get(MAX_VERSIONS - 2)).id);
     }
 
     /** Returns this policy without a version. Fails with DeleteConflict for the default version. */

@@ -120,7 +120,8 @@ public record IamEntityRegistry<T extends IamEntityRegistry.IamEntity>(
                 : CompletableFuture.completedFuture(false);
     }
 
-    private CompletableFuture<Boolean> add(IamEntity entity) {
+    /** Stores a new entity. Returns false if its key is taken. */
+    public CompletableFuture<Boolean> add(IamEntity entity) {
         Edit byId = new Edit(ID + entity.id(), null, IamJson.text(entity));
         Edit byKey = new Edit(KEY + entity.key(), null, entity.id());
         return settings.replace(kind, List.of(byId, byKey));

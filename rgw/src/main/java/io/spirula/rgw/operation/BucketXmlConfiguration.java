@@ -5,6 +5,7 @@ import io.spirula.common.http.message.Response;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.xml.RequestXmlSchema;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -44,6 +45,13 @@ public record BucketXmlConfiguration(String name, String root, S3Error missing, 
         check.accept(document);
         String text = text(document);
         return call.updateBucket(200, bucket -> bucket.withDocument(name, text));
+    }
+
+    /** Returns a document that comes without a request, after the checks that the body of a request gets. */
+    public XmlElement validated(XmlElement document) {
+        XmlElement parsed = RequestXmlSchema.parse(Bytes.of(text(document)), root);
+        check.accept(parsed);
+        return parsed;
     }
 
     public CompletableFuture<Response> delete(RequestContext call) {

@@ -373,7 +373,12 @@ public record RequestContext(
      * is misspelled, and with NotImplemented if a gateway of release 0.1 could misread it.
      */
     public PolicyDocument requireSupported(PolicyDocument policy, S3Error error) {
-        if (policy.needsUpgrade() && !gateway().keyRing().isKnownToExist()) {
+        return requireSupported(gateway, policy, error);
+    }
+
+    /** Checks a policy that comes without a request, like {@link #requireSupported(PolicyDocument, S3Error)}. */
+    public static PolicyDocument requireSupported(GatewayStorageLayer gateway, PolicyDocument policy, S3Error error) {
+        if (policy.needsUpgrade() && !gateway.keyRing().isKnownToExist()) {
             throw S3Error.NOT_IMPLEMENTED.exception(
                     "A policy with " + policy.namesNeedingUpgrade().getFirst()
                             + " needs 'radosgw-admin upgrade finalize' in all zones.");

@@ -67,6 +67,7 @@ record HelpAndVersionOptions(EntityType type, PrintStream out, PrintStream err) 
                                 RGW_SECRET_KEY of the environment, or random ones, which it prints)
               --rgw-console-port PORT
                                 serve the web console on this port, such as 9001 (default: none)
+              --provision FILE  create the users, policies and buckets of a YAML file at the start
               --if-empty create|fail
                                 with --standalone: what to do if DIR has no store (default: create)
             """;

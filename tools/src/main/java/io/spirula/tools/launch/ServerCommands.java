@@ -31,6 +31,7 @@ import io.spirula.host.plan.Layout;
 import io.spirula.librados.RadosEnvironment;
 import io.spirula.librados.RadosException;
 import io.spirula.rgw.daemon.RootKey;
+import io.spirula.rgw.daemon.StartupProvisioning;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.migration.PoolMigration;
 import io.spirula.tools.cli.ProgramVersion;
@@ -207,6 +208,13 @@ public final class ServerCommands {
         @Nullable
         String encryptAll;
 
+        @Option(
+                names = "--provision",
+                paramLabel = "FILE",
+                description = "Create the S3 users, policies and buckets of a YAML file at the start.")
+        @Nullable
+        Path provision;
+
         /** The script launch.sh applies this option, because it sizes the JVM. */
         @Option(
                 names = "--memory",
@@ -251,6 +259,18 @@ public final class ServerCommands {
                 throw new ConfigException("--rgw-crypt-encrypt-all is AES256, aws:kms or none, and needs the gateway");
             }
             return file.with(RgwConf.RGW_CRYPT_ENCRYPT_ALL, encryptAll);
+        }
+
+        /** Adds the provisioning file, and checks it before the server touches a disk. */
+        private CephConf withProvisioning(CephConf file, Map<String, String> environment) {
+            if (provision != null && (lacksGateway || provision.toString().isEmpty())) {
+                throw new ConfigException("--provision needs a file, and the gateway");
+            }
+            CephConf complete = provision == null ? file : file.with(RgwConf.RGW_PROVISION_FILE, provision.toString());
+            if (!lacksGateway) {
+                StartupProvisioning.read(Config.of(EntityName.client("rgw"), complete), environment, true);
+            }
+            return complete;
         }
 
         private @Nullable PeerOptions peerOptions(Map<String, String> environment, boolean hasToken) {
@@ -318,7 +338,7 @@ public final class ServerCommands {
                     given != null ? given : RootKey.in(environment),
                     amongPeers == null ? probePort : Integer.valueOf(amongPeers.port()),
                     amongPeers,
-                    withEncryption(secrets.conf()),
+                    withProvisioning(withEncryption(secrets.conf()), environment),
                     secrets);
         }
     }

@@ -36,8 +36,11 @@ import io.spirula.rgw.sync.SyncLimits;
 import io.spirula.tools.ToolSupport;
 import io.spirula.tools.cli.HelpHandler;
 import io.spirula.tools.cli.ProgramVersion;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -46,6 +49,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -67,6 +71,7 @@ public final class RadosgwAdmin {
         AccessCommands.addTo(COMMANDS);
         BucketCommands.addTo(COMMANDS);
         COMMANDS.put(ImportCommand.NAME, ImportCommand::run);
+        COMMANDS.put(ProvisionCommand.NAME, ProvisionCommand::run);
         QuotaAndRateLimitCommands.addTo(COMMANDS);
         MaintenanceCommands.addTo(COMMANDS);
         RealmCommands.addTo(COMMANDS);
@@ -103,6 +108,8 @@ public final class RadosgwAdmin {
      */
     private static final Pattern OF_SYNC_LOGS = Pattern.compile(
             "(data sync|metadata sync|sync error|bilog|datalog|mdlog|bucket sync (init|run|markers))( .*)?");
+
+    private static final Set<String> WITH_DRY_RUN = Set.of("zone placement migrate", ProvisionCommand.NAME);
 
     private RadosgwAdmin() {}
 
@@ -151,8 +158,7 @@ public final class RadosgwAdmin {
                 throw new AdminCommandFailed(1, "unrecognized format: " + format);
             }
             AdminSubcommand command = find(arguments.words());
-            if (arguments.parameters().has("dry-run")
-                    && !String.join(" ", arguments.words()).equals("zone placement migrate")) {
+            if (arguments.parameters().has("dry-run") && !WITH_DRY_RUN.contains(String.join(" ", arguments.words()))) {
                 throw AdminCommandFailed.invalid("ERROR: invalid flag --dry-run"); // The command would ignore it.
             }
             var onBackup = StandaloneBackupCommands.WITHOUT_STORE.get(String.join(" ", arguments.words()));
@@ -220,9 +226,16 @@ public final class RadosgwAdmin {
         }
         words.add("--conf=/dev/null");
         try {
-            boolean imports = String.join(" ", arguments.words()).equals(ImportCommand.NAME);
-            Map<String, String> variables = imports ? ImportCommand.variables(environment) : Map.of();
-            return CommandSocket.run(Path.of(given.text("standalone")), words, variables, System.in, out, err);
+            String command = String.join(" ", arguments.words());
+            Map<String, String> variables =
+                    command.equals(ImportCommand.NAME) ? ImportCommand.variables(environment) : Map.of();
+            InputStream input = System.in;
+            if (command.equals(ProvisionCommand.NAME)) {
+                ProvisionCommand.Input file = ProvisionCommand.read(given, environment, () -> System.in);
+                variables = file.variables();
+                input = new ByteArrayInputStream(file.text().getBytes(StandardCharsets.UTF_8));
+            }
+            return CommandSocket.run(Path.of(given.text("standalone")), words, variables, input, out, err);
         } catch (ConfigException e) {
             err.println("radosgw-admin: " + e.getMessage());
             return 1;

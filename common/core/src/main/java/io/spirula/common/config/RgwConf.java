@@ -236,6 +236,10 @@ public final class RgwConf {
             .services("rgw")
             .flags("startup")
             .about("size of the unpacked objects of a gateway and pool from which small uploads wait");
+    public static final Setting<String> RGW_PROVISION_FILE = ALL.text("rgw_provision_file", "")
+            .services("rgw")
+            .effect(LOCAL)
+            .about("YAML file with users, policies and buckets that the gateway applies at its start");
     public static final Setting<Long> RGW_REACTORS = ALL.integer("rgw_reactors", INT, 0)
             .min("0")
             .max("64")

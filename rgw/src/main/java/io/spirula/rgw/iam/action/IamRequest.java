@@ -113,7 +113,11 @@ record IamRequest(RequestContext call, QueryParameters form) {
 
     /** Returns a required parameter that is the name of an entity. */
     String name(String parameter, int maxLength) {
-        return checked(parameter, required(parameter), NAME, maxLength);
+        return checkedName(parameter, required(parameter), maxLength);
+    }
+
+    static String checkedName(String parameter, String value, int maxLength) {
+        return checked(parameter, value, NAME, maxLength);
     }
 
     /** Returns an optional parameter that is the name of an entity, or null. */

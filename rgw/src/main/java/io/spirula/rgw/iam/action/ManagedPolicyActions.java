@@ -7,7 +7,6 @@ import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Arn;
-import io.spirula.rgw.policy.PolicyDocument;
 import io.spirula.rgw.xml.XmlWriter;
 import java.time.Instant;
 import java.util.Arrays;
@@ -23,11 +22,9 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /** The operations on the managed policies of an IAM account or a tenant, with the limits of AWS. */
-final class ManagedPolicyActions {
+public final class ManagedPolicyActions {
     private static final String CAPABILITY = "user-policy";
-    private static final int MAX_OWNED = 1500;
     private static final int MAX_NAME = 128;
-    private static final int MAX_DOCUMENT = 6144;
 
     private ManagedPolicyActions() {}
 
@@ -50,6 +47,11 @@ final class ManagedPolicyActions {
         actions.add("ListEntitiesForPolicy", Action.LIST_ENTITIES_FOR_POLICY, ManagedPolicyActions::listEntities);
     }
 
+    /** Returns a name if a new policy may have it, and fails otherwise. */
+    public static String checkName(String name) {
+        return IamRequest.checkedName("PolicyName", name, MAX_NAME);
+    }
+
     /** Returns the policy that the parameter PolicyArn names. */
     private static CompletableFuture<CustomerPolicy> find(IamRequest request) {
         Arn arn = IamRequest.policyArn(request.required("PolicyArn"));
@@ -68,13 +70,9 @@ final class ManagedPolicyActions {
 
     private static String document(IamRequest request) {
         String text = request.required("PolicyDocument");
-        S3Error.LIMIT_EXCEEDED.throwIf(
-                text.chars().filter(c -> !Character.isWhitespace(c)).count() > MAX_DOCUMENT,
-                "A managed policy has up to " + MAX_DOCUMENT + " characters besides white space.");
         return request.call()
                 .requireSupported(
-                        PolicyDocument.ofIdentity(text, request.caller().policyTenant()),
-                        S3Error.MALFORMED_POLICY_DOCUMENT)
+                        CustomerPolicy.parse(text, request.caller().policyTenant()), S3Error.MALFORMED_POLICY_DOCUMENT)
                 .text();
     }
 
@@ -113,7 +111,7 @@ final class ManagedPolicyActions {
                 request.gateway().uniqueName(),
                 request.owner(),
                 request.path("Path", "/"),
-                request.name("PolicyName", MAX_NAME),
+                checkName(request.required("PolicyName")),
                 RoleActions.description(request, ""),
                 request.nowMs(),
                 "",
@@ -125,7 +123,7 @@ final class ManagedPolicyActions {
         return request.policies()
                 .list(request.owner(), CustomerPolicy::id)
                 .thenCompose(all -> {
-                    S3Error.LIMIT_EXCEEDED.throwIf(all.size() >= MAX_OWNED);
+                    S3Error.LIMIT_EXCEEDED.throwIf(all.size() >= CustomerPolicy.MAX_OWNED);
                     return request.policies().create(policy);
                 })
                 .thenApply(created -> request.answer("Policy", created, writer(unused -> 0)));

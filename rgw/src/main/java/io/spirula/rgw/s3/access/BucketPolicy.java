@@ -2,11 +2,14 @@ package io.spirula.rgw.s3.access;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.http.message.Response;
+import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.policy.PolicyDocument;
+import io.spirula.rgw.policy.PrincipalBindings;
+import io.spirula.rgw.policy.PublicAccessBlock;
 import java.util.concurrent.CompletableFuture;
 
 /** Reads, replaces and removes the policy of a bucket, and tells whether the bucket is public. */
@@ -24,30 +27,41 @@ public final class BucketPolicy {
     public static CompletableFuture<Response> put(RequestContext call) {
         boolean bindsOwner = "true".equalsIgnoreCase(call.headers().get("x-amz-confirm-remove-self-bucket-access"));
         return call.document().thenCompose(body -> {
-            S3Error.MALFORMED_POLICY.throwIf(body.size() > MAX_BYTES, "A policy has at most " + MAX_BYTES + " bytes.");
             PolicyDocument policy = call.requireSupported(
-                    PolicyDocument.ofBucket(
-                            body.utf8(), call.bucket().tenant(), call.bucket().name()),
-                    S3Error.MALFORMED_POLICY);
+                    parse(body, call.bucket().tenant(), call.bucket().name()), S3Error.MALFORMED_POLICY);
             return call.bind(policy.principalNames())
-                    .thenCompose(bindings -> call.updateBucket(204, bucket -> {
-                        call.access().settings(bucket).block().requireAllowed(policy);
-                        return bucket.withDocument(Authorizer.POLICY, policy.text())
-                                .withDocument(Authorizer.POLICY_BINDS_OWNER, bindsOwner ? "true" : null)
-                                .withDocument(
-                                        Authorizer.POLICY_BINDINGS,
-                                        bindings.keeping(bucket.document(Authorizer.POLICY_BINDINGS), policy)
-                                                .toStored());
-                    }));
+                    .thenCompose(
+                            bindings -> call.updateBucket(204, bucket -> with(bucket, policy, bindings, bindsOwner)));
         });
     }
 
+    /** Parses a new policy like {@link PolicyDocument#ofBucket}, and checks its size. */
+    public static PolicyDocument parse(Bytes text, String tenant, String bucket) {
+        S3Error.MALFORMED_POLICY.throwIf(text.size() > MAX_BYTES, "A policy has at most " + MAX_BYTES + " bytes.");
+        return PolicyDocument.ofBucket(text.utf8(), tenant, bucket);
+    }
+
+    /** Returns a bucket with a new policy. Fails with AccessDenied if its public access block refuses the policy. */
+    public static Bucket with(Bucket bucket, PolicyDocument policy, PrincipalBindings bindings, boolean bindsOwner) {
+        PublicAccessBlock.of(bucket.documents().getOrDefault(Authorizer.PUBLIC_ACCESS_BLOCK, ""))
+                .requireAllowed(policy);
+        return bucket.withDocument(Authorizer.POLICY, policy.text())
+                .withDocument(Authorizer.POLICY_BINDS_OWNER, bindsOwner ? "true" : null)
+                .withDocument(
+                        Authorizer.POLICY_BINDINGS,
+                        bindings.keeping(bucket.document(Authorizer.POLICY_BINDINGS), policy)
+                                .toStored());
+    }
+
     public static CompletableFuture<Response> delete(RequestContext call) {
-        return call.updateBucket(
-                204,
-                bucket -> bucket.withDocument(Authorizer.POLICY, null)
-                        .withDocument(Authorizer.POLICY_BINDS_OWNER, null)
-                        .withDocument(Authorizer.POLICY_BINDINGS, null));
+        return call.updateBucket(204, BucketPolicy::without);
+    }
+
+    /** Returns a bucket without its policy. */
+    public static Bucket without(Bucket bucket) {
+        return bucket.withDocument(Authorizer.POLICY, null)
+                .withDocument(Authorizer.POLICY_BINDS_OWNER, null)
+                .withDocument(Authorizer.POLICY_BINDINGS, null);
     }
 
     /** Handles GetBucketPolicyStatus: reports whether the ACL or the policy makes the bucket public. */

@@ -1,6 +1,7 @@
 package io.spirula.rgw.s3.bucket;
 
 import io.spirula.common.http.message.Response;
+import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.RequestContext;
@@ -36,12 +37,15 @@ public final class BucketVersioning {
                 case "Suspended" -> Versioning.SUSPENDED;
                 default -> throw XmlElement.malformed("Status must be Enabled or Suspended.");
             };
-            return call.updateBucket(200, bucket -> {
-                if (bucket.objectLock() && versioning != Versioning.ENABLED) {
-                    throw S3Error.INVALID_BUCKET_STATE.exception("A bucket with object locks must keep its versions.");
-                }
-                return bucket.withVersioning(versioning);
-            });
+            return call.updateBucket(200, bucket -> with(bucket, versioning));
         });
+    }
+
+    /** Returns a bucket with another versioning. Fails with InvalidBucketState if Object Lock forbids that. */
+    public static Bucket with(Bucket bucket, Versioning versioning) {
+        if (bucket.objectLock() && versioning != Versioning.ENABLED) {
+            throw S3Error.INVALID_BUCKET_STATE.exception("A bucket with object locks must keep its versions.");
+        }
+        return bucket.withVersioning(versioning);
     }
 }

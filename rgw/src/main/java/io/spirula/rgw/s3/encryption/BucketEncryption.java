@@ -3,6 +3,7 @@ package io.spirula.rgw.s3.encryption;
 import io.spirula.common.http.message.Response;
 import io.spirula.rgw.crypt.KmsKeyName;
 import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.BucketXmlConfiguration;
 import io.spirula.rgw.operation.RequestContext;
@@ -36,17 +37,22 @@ public record BucketEncryption(@Nullable String masterKey) {
                 masterKey == null && algorithm.equals(ServerSideEncryption.KMS) ? KmsKeyName.DEFAULT_ALIAS : masterKey);
     }
 
-    /** Answers PutBucketEncryption. A default of aws:kms may lack a key only if the gateway has a default key. */
+    /** Answers PutBucketEncryption. */
     public static CompletableFuture<Response> put(RequestContext call) {
-        return call.xml(DOCUMENT.root()).thenCompose(document -> {
-            XmlElement rule = document.path("Rule").path("ApplyServerSideEncryptionByDefault");
-            if (!ServerSideEncryption.KMS.equals(rule.value("SSEAlgorithm")) || rule.value("KMSMasterKeyID") != null) {
-                return DOCUMENT.store(call, document);
-            }
-            S3Error.MALFORMED_XML.throwIf(
-                    call.gateway().encryption().defaultKey() == null, "The gateway has no default key for aws:kms.");
-            return KmsEncryption.requireFinalized(call.gateway()).thenCompose(x -> DOCUMENT.store(call, document));
-        });
+        return call.xml(DOCUMENT.root())
+                .thenCompose(document ->
+                        requireUsable(call.gateway(), document).thenCompose(x -> DOCUMENT.store(call, document)));
+    }
+
+    /** Fails if a default of aws:kms lacks a key, unless the gateway has a default key. */
+    public static CompletableFuture<Void> requireUsable(GatewayStorageLayer gateway, XmlElement document) {
+        XmlElement rule = document.path("Rule").path("ApplyServerSideEncryptionByDefault");
+        if (!ServerSideEncryption.KMS.equals(rule.value("SSEAlgorithm")) || rule.value("KMSMasterKeyID") != null) {
+            return CompletableFuture.allOf();
+        }
+        S3Error.MALFORMED_XML.throwIf(
+                gateway.encryption().defaultKey() == null, "The gateway has no default key for aws:kms.");
+        return KmsEncryption.requireFinalized(gateway);
     }
 
     static boolean hasBucketKey(Bucket bucket) {

@@ -2,6 +2,7 @@ package io.spirula.rgw.s3.lifecycle;
 
 import io.spirula.common.http.message.Response;
 import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.lifecycle.LifecycleConfiguration;
 import io.spirula.rgw.lifecycle.LifecycleWorker;
 import io.spirula.rgw.lifecycle.TransitionMinimumSize;
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads, replaces and removes the lifecycle rules of buckets. */
 public final class BucketLifecycle {
-    private static final BucketXmlConfiguration DOCUMENT = new BucketXmlConfiguration(
+    /** The stored LifecycleConfiguration document of a bucket. */
+    public static final BucketXmlConfiguration DOCUMENT = new BucketXmlConfiguration(
             LifecycleConfiguration.DOCUMENT,
             LifecycleConfiguration.ROOT,
             S3Error.NO_SUCH_LIFECYCLE_CONFIGURATION,
@@ -48,13 +50,18 @@ public final class BucketLifecycle {
             }
             XmlElement named = new XmlElement(document.name(), children);
             String minimum = call.headers().get(TransitionMinimumSize.HEADER);
-            LifecycleConfiguration.of(named, TransitionMinimumSize.of(minimum))
-                    .storageClasses()
-                    .forEach(name -> StorageClasses.check(call, name));
+            checkStorageClasses(call.gateway(), LifecycleConfiguration.of(named, TransitionMinimumSize.of(minimum)));
             String rules = DOCUMENT.text(named);
             return call.updateBucket(200, bucket -> withRules(bucket, rules, minimum))
                     .thenApply(response -> response.withOptional(TransitionMinimumSize.HEADER, minimum));
         });
+    }
+
+    /** Fails with InvalidStorageClass if a transition names a class that does not exist. */
+    public static void checkStorageClasses(GatewayStorageLayer gateway, LifecycleConfiguration rules) {
+        rules.storageClasses()
+                .forEach(name ->
+                        S3Error.INVALID_STORAGE_CLASS.throwUnless(StorageClasses.exists(gateway.placement(), name)));
     }
 
     public static CompletableFuture<Response> delete(RequestContext call) {

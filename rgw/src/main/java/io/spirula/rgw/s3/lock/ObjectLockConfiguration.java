@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 /** The object lock configuration of buckets, which can give each new version a retention. */
 public final class ObjectLockConfiguration {
     private static final String ROOT = "ObjectLockConfiguration";
-    private static final BucketXmlConfiguration DOCUMENT = new BucketXmlConfiguration(
+
+    /** The stored ObjectLockConfiguration document of a bucket. */
+    public static final BucketXmlConfiguration DOCUMENT = new BucketXmlConfiguration(
             "object-lock", ROOT, S3Error.OBJECT_LOCK_CONFIGURATION_NOT_FOUND, ObjectLockConfiguration::check);
 
     private ObjectLockConfiguration() {}
@@ -36,13 +38,31 @@ public final class ObjectLockConfiguration {
     public static CompletableFuture<Response> put(RequestContext call) {
         return call.xml(ROOT).thenCompose(document -> {
             check(document);
-            return call.updateBucket(200, bucket -> {
-                if (bucket.versioning() != Versioning.ENABLED) {
-                    throw S3Error.INVALID_BUCKET_STATE.exception("Object locks need a bucket that keeps versions.");
-                }
-                return bucket.withObjectLock().withDocument(DOCUMENT.name(), DOCUMENT.text(document));
-            });
+            return call.updateBucket(200, bucket -> with(bucket, document));
         });
+    }
+
+    /** Returns a bucket with a valid configuration. Fails with InvalidBucketState unless the bucket keeps versions. */
+    public static Bucket with(Bucket bucket, XmlElement document) {
+        if (bucket.versioning() != Versioning.ENABLED) {
+            throw S3Error.INVALID_BUCKET_STATE.exception("Object locks need a bucket that keeps versions.");
+        }
+        return bucket.withObjectLock().withDocument(DOCUMENT.name(), DOCUMENT.text(document));
+    }
+
+    /** Returns whether a bucket's default retention is as strong as another's, in its mode, period and event hold. */
+    public static boolean protectsAtLeast(Bucket bucket, Bucket other) {
+        Retention own = defaultRetention(bucket, Instant.EPOCH);
+        Retention least = defaultRetention(other, Instant.EPOCH);
+        return least == null
+                || own != null
+                        && (own.mode() == least.mode() || own.mode() == RetentionMode.COMPLIANCE)
+                        && !own.until().isBefore(least.until())
+                        && !heldUntil(own).isBefore(heldUntil(least));
+    }
+
+    private static Instant heldUntil(Retention retention) {
+        return retention.hold() == null ? Instant.EPOCH : retention.hold().after(Instant.EPOCH);
     }
 
     private static void check(XmlElement configuration) {

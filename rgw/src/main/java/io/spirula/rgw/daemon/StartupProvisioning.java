@@ -1,0 +1,101 @@
+package io.spirula.rgw.daemon;
+
+import io.spirula.common.config.Config;
+import io.spirula.common.config.RgwConf;
+import io.spirula.common.env.Futures;
+import io.spirula.common.env.Reactor;
+import io.spirula.common.stream.FutureFailures;
+import io.spirula.rgw.admin.UserAdmin;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.provision.Declared;
+import io.spirula.rgw.provision.PlanReport;
+import io.spirula.rgw.provision.ProvisionFile;
+import io.spirula.rgw.provision.Provisioner;
+import io.spirula.rgw.store.StoreException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies the provisioning file at the start of a gateway: the plan comes before the first user is stored, so that a
+ * mistake changes nothing, and the commits come after it. Used on the gateway's main reactor.
+ */
+public record StartupProvisioning(
+        GatewayStorageLayer gateway, Reactor reactor, UserAdmin.UserDefaults defaults, List<Declared> declared) {
+    private static final Logger LOG = LoggerFactory.getLogger(StartupProvisioning.class);
+    private static final Duration RETRY_PAUSE = Duration.ofSeconds(15);
+    private static final String TASK = "apply the provisioning file";
+
+    /**
+     * Returns the declarations of rgw_provision_file. Fails with a {@link io.spirula.common.config.ConfigException}.
+     *
+     * @param hasRoot whether the gateway manages the first user, and so also honors MINIO_DEFAULT_BUCKETS
+     */
+    public static List<Declared> read(Config config, Map<String, String> environment, boolean hasRoot) {
+        String name = config.get(RgwConf.RGW_PROVISION_FILE);
+        List<Declared> declared = name.isEmpty()
+                ? List.of()
+                : ProvisionFile.parse(
+                        name,
+                        LocalSecrets.text(Path.of(name), ProvisionFile.BYTES_MAX),
+                        LocalSecrets.beside(Path.of(name), environment));
+        return ProvisionFile.withDefaultBuckets(
+                declared, hasRoot ? environment.getOrDefault(ProvisionFile.DEFAULT_BUCKETS, "") : "");
+    }
+
+    /** Gives a new store a root with a key, and applies the declarations, as the start of a standalone gateway does. */
+    public CompletableFuture<Void> applyWithRoot(User.AccessKey key) {
+        return plan(new User(User.FIRST, "").withKey(key))
+                .thenCompose(planned ->
+                        new InitialAdminUser(gateway, true).find(key).thenCompose(unused -> commit(planned)));
+    }
+
+    /**
+     * Checks the declarations against the stored state, and writes nothing.
+     *
+     * @param root the first user with the key that it is about to get; null if this gateway does not manage that user
+     */
+    CompletableFuture<Provisioner> plan(@Nullable User root) {
+        return new Provisioner(gateway, defaults, declared, root)
+                .withoutLaterConflicts(LOG::warn)
+                .thenCompose(rest -> {
+                    Provisioner provisioner = new Provisioner(gateway, defaults, rest, root);
+                    return provisioner.plan().thenApply(unused -> provisioner);
+                });
+    }
+
+    /** Commits a plan. On a full store, that goes on in the background: clients need the gateway to free space. */
+    CompletableFuture<Void> commit(Provisioner planned) {
+        return planned.commit(StartupProvisioning::log)
+                .exceptionallyCompose(FutureFailures.on(StoreException.Full.class, () -> {
+                    gateway.background().failed(TASK, "the store is full; the gateway serves, and keeps trying");
+                    retryLater();
+                    return CompletableFuture.allOf();
+                }));
+    }
+
+    private void retryLater() {
+        reactor.schedule(
+                RETRY_PAUSE,
+                () -> gateway.background()
+                        .start(
+                                TASK,
+                                () -> plan(null)
+                                        .thenCompose(planned -> planned.commit(StartupProvisioning::log))
+                                        .whenComplete((unused, error) -> {
+                                            if (error != null && Futures.cause(error) instanceof StoreException) {
+                                                retryLater();
+                                            }
+                                        })));
+    }
+
+    private static void log(PlanReport report) {
+        report.lines().forEach(line -> LOG.info("provisioning: {}", line));
+    }
+}

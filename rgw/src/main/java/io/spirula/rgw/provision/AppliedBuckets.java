@@ -1,0 +1,32 @@
+package io.spirula.rgw.provision;
+
+import io.spirula.common.aws.Hmac;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import java.util.HexFormat;
+import java.util.concurrent.CompletableFuture;
+
+/** Stores for each bucket a digest of the declaration that was applied last. Release 0.1 ignores these documents. */
+record AppliedBuckets(GatewayStorageLayer gateway) {
+    private static final String KIND = "provisioned-bucket";
+
+    CompletableFuture<Boolean> contains(DeclaredBucket bucket) {
+        return gateway.settings().find(KIND, bucket.name()).thenApply(digest(bucket)::equals);
+    }
+
+    /** Records a declaration. If another gateway records one at the same time, either of them stays. */
+    CompletableFuture<Void> add(DeclaredBucket bucket) {
+        String digest = digest(bucket);
+        return gateway.settings()
+                .find(KIND, bucket.name())
+                .thenCompose(stored -> bucket.onlyIfMissing() || digest.equals(stored)
+                        ? CompletableFuture.allOf()
+                        : gateway.settings()
+                                .replace(KIND, bucket.name(), stored, digest)
+                                .thenAccept(held -> {}));
+    }
+
+    private static String digest(DeclaredBucket bucket) {
+        return HexFormat.of().formatHex(Hmac.sha256(Bytes.of(KIND).toArray(), bucket.fingerprint()));
+    }
+}

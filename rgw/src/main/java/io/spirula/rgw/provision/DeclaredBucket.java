@@ -1,0 +1,90 @@
+package io.spirula.rgw.provision;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.BucketRegistry;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.gateway.Versioning;
+import io.spirula.rgw.operation.DefaultOwnership;
+import io.spirula.rgw.s3.bucket.CreateBucket;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A bucket of the default tenant. A new bucket is created with all its settings in one commit.
+ *
+ * @param onlyIfMissing whether an existing bucket stays as it is, whoever owns it
+ * @param fingerprint a text that changes with the declaration
+ */
+record DeclaredBucket(
+        Origin origin,
+        String name,
+        String owner,
+        List<BucketSetting> settings,
+        boolean onlyIfMissing,
+        String fingerprint)
+        implements Declared {
+    DeclaredBucket {
+        origin.check(() -> {
+            CreateBucket.checkName(name);
+            return name;
+        });
+    }
+
+    @Override
+    public String subject() {
+        return "bucket " + name;
+    }
+
+    @Override
+    public List<String> uniqueNames() {
+        return List.of("the bucket " + name);
+    }
+
+    @Override
+    public CompletableFuture<Commit> plan(PlanContext context, PlanReport report) {
+        BucketRegistry buckets = context.gateway().buckets();
+        return buckets.find("", name).thenCompose(stored -> {
+            if (stored == null) {
+                report.change("create for the user " + owner);
+                return draft(context)
+                        .thenCompose(draft -> withSettings(draft, context, report))
+                        .thenApply(after -> () -> buckets.create(after).thenApply(Objects::nonNull));
+            }
+            if (!onlyIfMissing && !stored.owner().equals(owner)) {
+                throw origin.mistake("the bucket " + name + " belongs to " + stored.owner() + ", not to " + owner);
+            }
+            return (onlyIfMissing ? CompletableFuture.completedFuture(stored) : withSettings(stored, context, report))
+                    .thenApply(after -> () -> buckets.update(stored, now -> now.equals(stored) ? after : now)
+                            .thenApply(after::equals));
+        });
+    }
+
+    private CompletableFuture<Bucket> draft(PlanContext context) {
+        GatewayStorageLayer gateway = context.gateway();
+        Bucket empty = new Bucket("", name, "", owner, Instant.EPOCH, Versioning.OFF, false, Bytes.EMPTY, Map.of());
+        boolean isExpected = context.users().contains(owner) || context.root() != null && owner.equals(User.FIRST);
+        return gateway.users().find(owner).thenCombine(DefaultOwnership.ofNewBuckets(gateway), (user, ownership) -> {
+            if (user == null ? !isExpected : !user.tenant().isEmpty()) {
+                throw origin.mistake(
+                        "the bucket " + name + " needs an owner, and the default tenant has no user " + owner);
+            }
+            return ownership
+                    .orElse(DefaultOwnership.UPLOADER)
+                    .storedIn(gateway.replication().locate(empty, ""));
+        });
+    }
+
+    private CompletableFuture<Bucket> withSettings(Bucket bucket, PlanContext context, PlanReport report) {
+        CompletableFuture<Bucket> changed = CompletableFuture.completedFuture(bucket);
+        for (BucketSetting setting : settings) {
+            changed = changed.thenCompose(
+                    before -> setting.origin().checkAsync(() -> setting.edit().apply(before, context, report)));
+        }
+        return changed;
+    }
+}

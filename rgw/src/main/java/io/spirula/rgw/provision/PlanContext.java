@@ -1,0 +1,63 @@
+package io.spirula.rgw.provision;
+
+import io.spirula.rgw.admin.UserAdmin;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.iam.CustomerPolicy;
+import io.spirula.rgw.iam.IamEntityRegistry;
+import io.spirula.rgw.iam.ManagedPolicy;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.policy.Arn;
+import io.spirula.rgw.policy.PolicyDocument;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stored state against which declarations are planned, with the users and policies that will exist by the time of
+ * their commits.
+ *
+ * @param users the IDs of the declared users
+ * @param policies the names of the declared policies
+ * @param root the first user, if the gateway creates or changes it between the plan and the commits
+ */
+public record PlanContext(
+        GatewayStorageLayer gateway,
+        UserAdmin.UserDefaults defaults,
+        Set<String> users,
+        Set<String> policies,
+        @Nullable User root) {
+    /**
+     * Returns the ARN of a declared, stored or built-in policy, in this order of precedence. Fails with NoSuchEntity if
+     * no policy has the name.
+     */
+    public CompletableFuture<String> policyArn(String name) {
+        return IamEntityRegistry.policies(gateway)
+                .findByKey(CustomerPolicy.key("", name))
+                .thenApply(stored -> {
+                    if (stored != null && stored.name().equals(name)) {
+                        return stored.arn().toString();
+                    }
+                    return policies.contains(name)
+                            ? Arn.ofIam("", "policy/" + name).toString()
+                            : Stream.of(ManagedPolicy.values())
+                                    .map(ManagedPolicy::arn)
+                                    .filter(arn -> ManagedPolicy.name(arn).equals(name))
+                                    .findAny()
+                                    .orElseThrow(() -> S3Error.NO_SUCH_ENTITY.exception("there is no policy " + name));
+                });
+    }
+
+    /** Checks that all gateways can evaluate a policy, as the operations that store one do. */
+    public CompletableFuture<PolicyDocument> requireSupported(PolicyDocument policy, PlanReport report) {
+        if (!policy.unsupportedNames().isEmpty()) {
+            report.note("the gateway lacks these names, which grant nothing: " + policy.unsupportedNames());
+        }
+        return gateway.keyRing()
+                .store()
+                .read()
+                .thenApply(unused -> RequestContext.requireSupported(gateway, policy, S3Error.MALFORMED_POLICY));
+    }
+}

@@ -1,0 +1,418 @@
+package io.spirula.rgw.provision;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.spirula.common.config.ConfigException;
+import io.spirula.it.support.Tier;
+import io.spirula.rgw.admin.UserAdmin.UserDefaults;
+import io.spirula.rgw.daemon.RootFixture;
+import io.spirula.rgw.daemon.StartupProvisioning;
+import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.gateway.UserSettingNames;
+import io.spirula.rgw.s3.S3Fixture;
+import io.spirula.rgw.store.SlowStore;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Applies files to a gateway in memory, and checks the outcome with requests of S3. */
+@Tag(Tier.CI)
+class ProvisionerTest {
+    private static final String FILE = """
+            policies:
+              read-photos:
+                Version: 2012-10-17
+                Statement:
+                  - {Effect: Allow, Action: s3:GetObject, Resource: "arn:aws:s3:::photos/*"}
+            users:
+              app:
+                email: App@example.com
+                keys: [{access_key: app, secret_key: {env: SECRET}}]
+                quota: {max_size: 1G}
+                max_buckets: -1
+                caps: {usage: read}
+              reader:
+                keys: [{access_key: reader, secret_key: secret-of-reader}]
+                policies: [read-photos]
+            buckets:
+              photos:
+                owner: app
+                versioning: enabled
+                quota: {max_objects: 2}
+                lifecycle:
+                  - {ID: tmp, Status: Enabled, Filter: {Prefix: tmp/}, Expiration: {Days: 7}}
+                cors:
+                  - {ID: web, AllowedOrigins: ["https://example.com"], AllowedMethods: [GET, PUT]}
+                tags: {team: media}
+              vault:
+                owner: app
+                object_lock: {Mode: GOVERNANCE, Days: 30}
+                encryption: {SSEAlgorithm: AES256}
+                policy:
+                  Statement:
+                    Effect: Allow
+                    Principal: {AWS: "arn:aws:iam:::user/reader"}
+                    Action: s3:ListBucket
+                    Resource: arn:aws:s3:::vault
+              site: {anonymous: read}
+            """;
+
+    private final S3Fixture s3 = new S3Fixture();
+    private String secret = "secret-of-app";
+    private int commits;
+
+    ProvisionerTest() {
+        RootFixture.start(s3, "root");
+        s3.slow.beforeCall = isCommit -> commits += isCommit ? 1 : 0;
+    }
+
+    private List<Declared> parse(String file) {
+        return ProvisionFile.parse("s3.yaml", file, (_, _) -> secret + "\n");
+    }
+
+    private static Provisioner on(S3Fixture gateway, List<Declared> declared) {
+        return new Provisioner(gateway.gateway, UserDefaults.NONE, declared, null);
+    }
+
+    private List<String> apply(String file) {
+        return apply(parse(file));
+    }
+
+    private List<String> apply(List<Declared> declared) {
+        List<String> lines = new ArrayList<>();
+        on(s3, declared).apply(report -> lines.addAll(report.lines())).join();
+        return lines;
+    }
+
+    private User user(String id) {
+        return Objects.requireNonNull(s3.gateway.users().find(id).join());
+    }
+
+    private void edit(String id, UnaryOperator<User> change) {
+        s3.gateway.users().update(id, change).join();
+    }
+
+    private int status(String user, String method, String target) {
+        return s3.sendAs(user, method, target, "").status();
+    }
+
+    private String read(String target) {
+        return s3.sendAs("root", "GET", target, "").body();
+    }
+
+    private void put(String target, String body) {
+        assertThat(s3.sendAs("root", "PUT", target, body).status()).isIn(200, 204);
+    }
+
+    @Test
+    void aFileTakesEffectAsItsDryRunSays() {
+        List<String> planned = on(s3, parse(FILE)).plan().join().stream()
+                .flatMap(report -> report.lines().stream())
+                .toList();
+        assertThat(commits).isZero();
+
+        assertThat(apply(FILE)).isEqualTo(planned).hasSize(22).noneMatch(line -> line.contains("secret-of"));
+
+        assertThat(status("app", "PUT", "/photos/a")).isEqualTo(200);
+        assertThat(status("reader", "GET", "/photos/a")).isEqualTo(200);
+        assertThat(status("reader", "PUT", "/photos/b")).isEqualTo(403);
+        assertThat(status("reader", "GET", "/vault")).isEqualTo(200);
+        assertThat(status("bob", "GET", "/vault")).isEqualTo(403);
+        assertThat(s3.sendAs("app", "PUT", "/photos/tmp/a", "").headers().get("x-amz-expiration"))
+                .contains("09 Mar 2026", "tmp");
+        assertThat(s3.sendAs("app", "PUT", "/photos/a", "").code()).isEqualTo("QuotaExceeded");
+        assertThat(s3.sendAs("app", "PUT", "/more", "").code()).isEqualTo("TooManyBuckets");
+        assertThat(status("app", "GET", "/admin/usage")).isEqualTo(200);
+        assertThat(read("/photos?versioning")).contains("Enabled");
+        assertThat(read("/photos?cors")).contains("<AllowedMethod>GET</AllowedMethod><AllowedMethod>PUT<");
+        assertThat(read("/photos?tagging")).contains("<Key>team</Key><Value>media</Value>");
+        s3.secure = true;
+        put("/vault/a", "");
+        var locked = s3.sendAs("app", "HEAD", "/vault/a", "").headers();
+        assertThat(locked.get("x-amz-object-lock-retain-until-date")).startsWith("2026-03-31");
+        assertThat(locked.get("x-amz-server-side-encryption")).isEqualTo("AES256");
+    }
+
+    @Test
+    void aSecondApplicationWritesNothing() {
+        apply(FILE);
+        commits = 0;
+
+        assertThat(apply(FILE)).isEmpty();
+        assertThat(commits).isZero();
+    }
+
+    @Test
+    void anEmptierFileDeletesNothingAndSaysWhatStays() {
+        apply(FILE);
+        commits = 0;
+
+        assertThat(apply("")).isEmpty();
+        assertThat(commits).isZero();
+        assertThat(apply("{users: {reader: , app: }, buckets: {photos: {owner: app}, site: }}"))
+                .containsExactly(
+                        "user reader: note: the key reader is not declared, and stays valid",
+                        "user reader: note: the policy arn:aws:iam:::policy/read-photos is not declared, and stays attached",
+                        "user app: note: the key app is not declared, and stays valid",
+                        "bucket photos: note: the lifecycle rule 'tmp' is not declared, and stays",
+                        "bucket photos: note: the CORS rule 'web' is not declared, and stays",
+                        "bucket site: note: the policy is not declared, and stays public");
+        assertThat(apply(FILE)).isEmpty();
+    }
+
+    @Test
+    void aRuleReplacesOnlyTheRuleWithItsId() {
+        apply(FILE);
+        put("/photos?lifecycle", """
+                <LifecycleConfiguration>
+                <Rule><ID>own</ID><Status>Enabled</Status><Prefix>x</Prefix><Expiration><Days>1</Days></Expiration></Rule>
+                <Rule><Expiration><Days>7</Days></Expiration><Filter><Prefix>tmp/</Prefix></Filter>
+                <ID>tmp</ID><Status>Enabled</Status></Rule></LifecycleConfiguration>""");
+        assertThat(apply(FILE)).allMatch(line -> line.contains("note:"));
+
+        apply(FILE.replace("Days: 7", "Days: 9"));
+
+        assertThat(read("/photos?lifecycle")).contains("<ID>own<", "<Days>9<").doesNotContain("<Days>7<");
+    }
+
+    @Test
+    void aRotatedSecretReplacesTheOldOne() {
+        apply(FILE);
+        secret = "the-next-secret";
+
+        assertThat(apply(FILE)).containsExactly("user app: change the secret of the key app");
+        assertThat(s3.sendAs("app", "GET", "/photos", "").code()).isEqualTo("SignatureDoesNotMatch");
+        s3.secrets.put("app", secret);
+        assertThat(status("app", "GET", "/photos")).isEqualTo(200);
+    }
+
+    @Test
+    void whatAnAdministratorHasRevokedStaysRevoked() {
+        apply(FILE);
+        edit("reader", user -> user.withSuspended(true));
+        edit("app", user -> user.withKey(new User.AccessKey("app", "leaked-secret", "sub", false)));
+
+        assertThat(apply(FILE.replace("  reader:\n", "  reader:\n    suspended: false\n")))
+                .contains("user reader: note: stays suspended", "user app: note: the key app stays inactive");
+        assertThat(s3.sendAs("reader", "GET", "/vault", "").code()).isEqualTo("UserSuspended");
+        assertThat(user("app").keys()).containsExactly(new User.AccessKey("app", secret, "sub", false));
+    }
+
+    @Test
+    void aFileCanSuspendAUserAndDeactivateAKey() {
+        apply(FILE);
+
+        apply(FILE.replace("  reader:\n", "  reader:\n    suspended: true\n")
+                .replace("SECRET}", "SECRET}, active: false"));
+
+        assertThat(s3.sendAs("reader", "GET", "/vault", "").code()).isEqualTo("UserSuspended");
+        assertThat(user("reader").settings()).containsKey(UserSettingNames.SESSION_EPOCH);
+        assertThat(s3.sendAs("app", "GET", "/photos", "").code()).isEqualTo("InvalidAccessKeyId");
+    }
+
+    @Test
+    void aPolicyCanChangeMoreOftenThanItHasVersions() {
+        apply(FILE);
+        put("/photos/7", "");
+        for (int i = 1; i <= 7; i++) {
+            assertThat(apply(FILE.replace("photos/*", "photos/" + i)))
+                    .containsExactly("policy read-photos: set the document");
+            assertThat(status("reader", "GET", "/photos/7")).isEqualTo(i == 7 ? 200 : 403);
+        }
+    }
+
+    @Test
+    void onlyADeclaredUserWhoIsCreatedAgainGetsTheGrantsOfItsName() {
+        String file = FILE.replace(
+                "\"arn:aws:iam:::user/reader\"", "[\"arn:aws:iam:::user/reader\", \"arn:aws:iam:::user/bob\"]");
+        apply(file);
+        s3.gateway.users().replace(user("reader"), null).join();
+        edit("bob", user -> user.withSetting(UserSettingNames.INCARNATION, "another bob"));
+
+        assertThat(apply(file)).contains("user reader: create", "bucket vault: set the policy");
+        assertThat(status("reader", "GET", "/vault")).isEqualTo(200);
+        assertThat(status("bob", "GET", "/vault")).isEqualTo(403);
+        assertThat(apply(file)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "none, 403, 403, 403",
+        "read, 200, 403, 403",
+        "download, 200, 200, 403",
+        "upload, 403, 403, 200",
+        "public, 200, 200, 200"
+    })
+    void anonymousAccessLeavesTheOtherStatementsAlone(String level, int get, int list, int put) {
+        put("/site", "");
+        put("/site/a", "");
+        put("/site/private", "");
+        put("/site?policy", """
+                {"Statement": {"Effect": "Deny", "Principal": "*", "Action": "s3:GetObject",
+                "Resource": "arn:aws:s3:::site/private"}}""");
+        apply("buckets: {site: {anonymous: public}}");
+
+        apply("buckets: {site: {anonymous: " + level + "}}");
+
+        assertThat(List.of(status("", "GET", "/site/a"), status("", "GET", "/site"), status("", "PUT", "/site/b")))
+                .containsExactly(get, list, put);
+        assertThat(status("", "GET", "/site/private")).isEqualTo(403);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            buckets: {photos: {owner: bob}}                   | the bucket photos belongs to app, not to bob
+            buckets: {photos: }                               | the bucket photos belongs to app, not to admin
+            buckets: {fresh: {owner: nobody}}                 | no user nobody
+            users: {x: {keys: [{access_key: bob, secret_key: long-enough}]}}  | the access key bob belongs to the user bob
+            users: {x: {keys: [{access_key: root, secret_key: long-enough}]}} | belongs to the user admin
+            users: {x: {email: app@example.com}}              | belongs to the user app
+            users: {x: {policies: [read-fotos]}}              | there is no policy read-fotos
+            buckets: {vault: {owner: app, object_lock: false}}                       | cannot be switched off
+            buckets: {vault: {owner: app, object_lock: {Mode: COMPLIANCE, Days: 29}}} | stronger default retention
+            buckets: {vault: {owner: app, versioning: suspended}}                    | must keep its versions
+            buckets: {fresh: {object_lock: true, versioning: suspended}}             | must keep its versions
+            buckets: {fresh: {encryption: {SSEAlgorithm: "aws:kms"}}}                | no default key
+            buckets: {closed: {anonymous: read}}              | public access block
+            buckets: {fresh: {lifecycle: [{ID: a, Status: Enabled, Filter: {}, Transitions: [{Days: 1, StorageClass: ICE}]}]}} | storage class
+            """)
+    void aConflictWithTheStoredStateAppliesNothing(String line, String message) {
+        apply(FILE);
+        put("/closed", "");
+        put("/closed?publicAccessBlock", """
+                <PublicAccessBlockConfiguration><BlockPublicPolicy>true</BlockPublicPolicy>
+                </PublicAccessBlockConfiguration>""");
+        commits = 0;
+
+        assertThatThrownBy(() -> apply("""
+                        policies:
+                          first: {Statement: {Effect: Allow, Action: "s3:*", Resource: "*"}}
+                        """ + line))
+                .cause()
+                .isInstanceOf(ConfigException.class)
+                .hasMessageStartingWith("s3.yaml:3: ")
+                .hasMessageContaining(message);
+        assertThat(commits).isZero();
+    }
+
+    @Test
+    void aDefaultRetentionOnlyGrows() {
+        apply(FILE);
+        apply(FILE.replace("GOVERNANCE", "COMPLIANCE"));
+
+        assertThat(apply(FILE.replace("{Mode: GOVERNANCE, Days: 30}", "true"))).isEmpty();
+        assertThatThrownBy(() -> apply(FILE.replace("Days: 30", "Years: 1"))).hasMessageContaining("stronger");
+        assertThat(read("/vault?object-lock")).contains("COMPLIANCE", "<Days>30<");
+    }
+
+    @Test
+    void defaultBucketsAreOnlyCreated() {
+        assertThat(status("bob", "PUT", "/bobs")).isEqualTo(200);
+        List<Declared> declared =
+                ProvisionFile.withDefaultBuckets(parse(FILE), " logs, pub:download;bobs:public photos:public,logs");
+
+        apply(declared);
+
+        assertThat(Stream.of("/logs", "/pub", "/bobs", "/photos").map(bucket -> status("", "GET", bucket)))
+                .containsExactly(403, 200, 403, 403);
+        assertThat(status("root", "DELETE", "/pub?policy")).isEqualTo(204);
+        assertThat(apply(declared)).isEmpty();
+    }
+
+    @Test
+    void gatewaysThatApplyAtOnceReachTheSameState() {
+        for (int seed = 0; seed < 10; seed++) {
+            Random random = new Random(seed);
+            S3Fixture first = new S3Fixture();
+            RootFixture.start(first, "root");
+            List<S3Fixture> gateways = List.of(first, new S3Fixture(first));
+            List<String> lines = new ArrayList<>();
+            gateways.forEach(each -> each.slow.holdsChanges = true);
+            var runs = gateways.stream()
+                    .map(each -> on(each, parse(FILE)).apply(report -> lines.addAll(report.lines())))
+                    .toList();
+            while (gateways.stream().anyMatch(each -> each.slow.waiting() > 0)) {
+                SlowStore next = gateways.get(random.nextInt(2)).slow;
+                if (next.waiting() > 0) {
+                    next.releaseOne();
+                }
+            }
+
+            assertThat(runs).allMatch(run -> run.isDone() && !run.isCompletedExceptionally());
+            assertThat(lines).as("seed %d", seed).hasSize(22).doesNotHaveDuplicates();
+            assertThat(on(first, parse(FILE)).plan().join()).allMatch(report -> report.changes() == 0);
+        }
+    }
+
+    @Test
+    void aRepetitionCompletesAnApplicationThatBrokeOff() {
+        apply(FILE);
+        for (int allowed = 0, all = commits; allowed < all; allowed++) {
+            S3Fixture other = new S3Fixture();
+            RootFixture.start(other, "root");
+            Iterator<Integer> left = IntStream.range(0, allowed).iterator();
+            other.slow.isFullFor = _ -> !left.hasNext() || left.next() < 0;
+            assertThat(on(other, parse(FILE)).apply(_ -> {})).isCompletedExceptionally();
+            other.slow.isFullFor = _ -> false;
+
+            on(other, parse(FILE)).apply(_ -> {}).join();
+
+            assertThat(on(other, parse(FILE)).plan().join()).allMatch(report -> report.changes() == 0);
+            assertThat(other.sendAs("reader", "GET", "/vault", "").status()).isEqualTo(200);
+        }
+    }
+
+    private CompletableFuture<Void> start(String file, String rootKey) {
+        return new StartupProvisioning(s3.gateway, s3.reactor, UserDefaults.NONE, parse(file))
+                .applyWithRoot(new User.AccessKey(rootKey, "secret-of-" + rootKey, "", true));
+    }
+
+    @Test
+    void aMistakeStopsAStartBeforeTheRootGetsItsKey() {
+        assertThatThrownBy(() -> start(FILE, "reader").join())
+                .hasMessageContaining("s3.yaml:14: the access key reader");
+        assertThat(commits).isZero();
+    }
+
+    @Test
+    void aClientCannotPreventTheNextStart() {
+        start(FILE, "root").join();
+        assertThat(status("app", "DELETE", "/photos")).isEqualTo(204);
+        assertThat(status("bob", "PUT", "/photos")).isEqualTo(200);
+        secret = "the-next-secret";
+
+        start(FILE, "root").join();
+
+        assertThat(read("/photos?versioning")).doesNotContain("Enabled");
+        assertThat(user("app").keys().getFirst().secretKey()).isEqualTo(secret);
+        assertThatThrownBy(() -> apply(FILE)).hasMessageContaining("belongs to bob");
+        assertThatThrownBy(
+                        () -> start(FILE.replace("Days: 7", "Days: 8"), "root").join())
+                .hasMessageContaining("belongs to bob");
+    }
+
+    @Test
+    void aGatewayStartsOnAFullStoreAndCatchesUp() {
+        s3.slow.isFullFor = _ -> true;
+        start(FILE, "root").join();
+        s3.reactor.advance(Duration.ofMinutes(1));
+        assertThat(status("root", "GET", "/photos")).isEqualTo(404);
+
+        s3.slow.isFullFor = _ -> false;
+        s3.reactor.advance(Duration.ofMinutes(1));
+
+        assertThat(status("app", "GET", "/photos")).isEqualTo(200);
+    }
+}

@@ -1,0 +1,90 @@
+package io.spirula.tools.rgwadmin;
+
+import io.spirula.common.config.ConfigException;
+import io.spirula.rgw.admin.AdminParameters;
+import io.spirula.rgw.daemon.LocalSecrets;
+import io.spirula.rgw.provision.Declared;
+import io.spirula.rgw.provision.PlanReport;
+import io.spirula.rgw.provision.ProvisionFile;
+import io.spirula.rgw.provision.Provisioner;
+import io.spirula.rgw.provision.SecretSource;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The command {@code provision}, which applies a file of users, policies and buckets. Ceph has no such command. */
+final class ProvisionCommand {
+    static final String NAME = "provision";
+
+    /** The variable that tells a gateway's {@link CommandServer} the name of the file on the standard input. */
+    private static final String SOURCE = "provision=source";
+
+    /** The file's text, and the variables that hold its name and all its secrets. */
+    record Input(String text, Map<String, String> variables) {}
+
+    private ProvisionCommand() {}
+
+    /** Reads the file and its secrets. The caller of the command does so, because a gateway may not see them. */
+    static Input read(AdminParameters parameters, Map<String, String> environment, AdminInvocation.StandardInput in) {
+        String file = parameters.text("infile");
+        String source = file.isEmpty() ? "stdin" : file;
+        String text = file.isEmpty() ? text(in) : LocalSecrets.text(Path.of(file), ProvisionFile.BYTES_MAX);
+        LocalSecrets secrets = LocalSecrets.beside(Path.of(source), environment);
+        Map<String, String> variables = new HashMap<>(Map.of(SOURCE, source));
+        ProvisionFile.parse(
+                source,
+                text,
+                (kind, name) -> variables.computeIfAbsent(variable(kind, name), _ -> secrets.read(kind, name)));
+        return new Input(text, variables);
+    }
+
+    private static String text(AdminInvocation.StandardInput in) {
+        try {
+            return LocalSecrets.text("stdin", in.open(), ProvisionFile.BYTES_MAX);
+        } catch (IOException e) {
+            throw new ConfigException("cannot read the standard input: " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns a name that no variable of a real environment can have. */
+    private static String variable(SecretSource.Kind kind, String name) {
+        return kind + "=" + name;
+    }
+
+    static void run(AdminInvocation session) {
+        Input input = session.environment().containsKey(SOURCE)
+                ? new Input(text(session.in()), session.environment())
+                : read(session.parameters(), session.environment(), session.in());
+        List<Declared> declared = ProvisionFile.parse(
+                input.variables.getOrDefault(SOURCE, ""),
+                input.text,
+                (kind, name) -> input.variables.getOrDefault(variable(kind, name), ""));
+        if (!session.membership().isMaster()) {
+            throw AdminCommandFailed.invalid(
+                    "ERROR: users and buckets come from the master zone: provision them there");
+        }
+        Provisioner provisioner =
+                new Provisioner(session.gateway(), session.users().defaults(), declared, null);
+        List<PlanReport> reports = new ArrayList<>();
+        boolean isDryRun = session.parameters().isOn("dry-run");
+        try {
+            if (isDryRun) {
+                reports.addAll(AdminInvocation.await(provisioner.plan()));
+            } else {
+                AdminInvocation.await(provisioner.apply(reports::add));
+            }
+        } finally { // After a failure of the store, the output says how far the command has come.
+            reports.forEach(report -> report.lines().forEach(session.out()::println));
+        }
+        int changes = reports.stream().mapToInt(PlanReport::changes).sum();
+        String count = changes == 1 ? "1 change" : changes + " changes";
+        session.out()
+                .println(
+                        changes == 0
+                                ? "nothing to change"
+                                : isDryRun ? "dry run: would make " + count : "made " + count);
+    }
+}
