@@ -20,6 +20,7 @@ import io.spirula.rgw.crypt.EncryptAllRecord;
 import io.spirula.rgw.gateway.GarbageCollector;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.http.HttpHandler;
+import io.spirula.rgw.http.HttpTargetTransport;
 import io.spirula.rgw.http.HttpZoneTransport;
 import io.spirula.rgw.http.S3HttpService;
 import io.spirula.rgw.http.TlsCertificate;
@@ -32,10 +33,12 @@ import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.pack.PackedBodyCache;
 import io.spirula.rgw.packer.PackMaintenance;
 import io.spirula.rgw.packer.Packer;
+import io.spirula.rgw.replication.send.ReplicationAgent;
 import io.spirula.rgw.rotation.KeyRingUpkeep;
 import io.spirula.rgw.s3.RequestTargetParser;
 import io.spirula.rgw.s3.S3Service;
 import io.spirula.rgw.s3.S3ServiceOptions;
+import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.s3.logging.LogObjectWriter;
 import io.spirula.rgw.scrub.ObjectDataScrub;
 import io.spirula.rgw.store.GatewayStore;
@@ -93,6 +96,8 @@ public final class GatewayServer implements AutoCloseable {
     private final RequestTargetParser addressing;
     private final MultisiteAgent site;
     private final HttpZoneTransport otherZones;
+    private final HttpTargetTransport targets;
+    private final ReplicationAgent replication;
     private final KafkaSender kafka;
     private final Packer packer;
     private final WorkerThreads workers;
@@ -129,6 +134,9 @@ public final class GatewayServer implements AutoCloseable {
             maintainPacks(settings);
         }
         site.start();
+        targets = new HttpTargetTransport(reactor);
+        replication = new ReplicationAgent(gateway, reactor, targets, ServerSideEncryption::ofStored);
+        replication.start();
         var encryptAll = new EncryptAllRecord(gateway.store().table(GatewayStorageLayer.ROOT));
         gateway.background()
                 .start(
@@ -390,11 +398,16 @@ public final class GatewayServer implements AutoCloseable {
         return site;
     }
 
+    public ReplicationAgent replication() {
+        return replication;
+    }
+
     /** Stops listening. The store and the reactors stay open. */
     @Override
     public void close() {
         closed = true;
         packer.close();
+        replication.close();
         timers.values().forEach(Reactor.Timer::cancel);
         if (consoleServer != null) {
             consoleServer.close();
@@ -409,6 +422,7 @@ public final class GatewayServer implements AutoCloseable {
             reactor.execute(kafka::close);
             site.close();
             otherZones.close();
+            targets.close();
         }
         workers.close();
     }

@@ -3,6 +3,7 @@ package io.spirula.rgw.daemon;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.ReactorLink;
 import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.MultisiteCallbacks;
 import io.spirula.rgw.gateway.NotificationEventCause;
 import io.spirula.rgw.gateway.ObjectChangeObserver;
@@ -54,6 +55,21 @@ public record MainReactorCallbacks(ObjectChangeObserver observer, MultisiteCallb
                         return onMain(journal.record(kind, version, change));
                     }
                 };
+    }
+
+    @Override
+    public boolean sendsToTarget(Bucket bucket) {
+        return zones.sendsToTarget(bucket);
+    }
+
+    @Override
+    public void markForTarget(
+            GatewayStorageLayer gateway,
+            Bucket bucket,
+            ObjectChangeKind kind,
+            ObjectVersion version,
+            RowCompareAndSet change) {
+        zones.markForTarget(gateway, bucket, kind, version, change);
     }
 
     @Override

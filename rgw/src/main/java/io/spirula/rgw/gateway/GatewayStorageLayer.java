@@ -490,7 +490,10 @@ public final class GatewayStorageLayer {
                 queues.ofTable(bucket.id()),
                 names,
                 garbageDelay,
-                (kind, key, version, change) -> currentObserver.observe(bucket, cause, kind, key, version, change),
+                (kind, key, version, change) -> {
+                    zones.markForTarget(this, bucket, kind, version, change);
+                    return currentObserver.observe(bucket, cause, kind, key, version, change);
+                },
                 () -> zones.journal(bucket),
                 CompletableFuture::allOf);
         return new BucketObjects(

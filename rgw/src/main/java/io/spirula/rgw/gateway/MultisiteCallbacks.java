@@ -21,6 +21,19 @@ public interface MultisiteCallbacks {
         return null;
     }
 
+    /** Returns whether this is the zone that replicates a bucket to its target on another S3 server. */
+    default boolean sendsToTarget(Bucket bucket) {
+        return true;
+    }
+
+    /** Adds a mark for the bucket's replication target, if it has one, to a change. Any reactor may call this. */
+    default void markForTarget(
+            GatewayStorageLayer gateway,
+            Bucket bucket,
+            ObjectChangeObserver.ObjectChangeKind kind,
+            ObjectVersion version,
+            RowCompareAndSet change) {}
+
     /**
      * Commits a change of users, buckets or settings, through the master zone if this zone is not the master. Returns
      * false if a precondition of the change does not hold.

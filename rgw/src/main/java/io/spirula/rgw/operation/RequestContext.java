@@ -30,6 +30,7 @@ import io.spirula.rgw.policy.EvaluationBudget;
 import io.spirula.rgw.policy.PolicyDocument;
 import io.spirula.rgw.policy.PrincipalBindings;
 import io.spirula.rgw.policy.PrincipalName;
+import io.spirula.rgw.replication.ReplicationConfiguration;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.ThrottledTable;
 import io.spirula.rgw.store.WriteForwardingTable;
@@ -176,6 +177,7 @@ public record RequestContext(
                                 bucket(),
                                 "encryption",
                                 "object-lock",
+                                ReplicationConfiguration.DOCUMENT,
                                 Authorizer.OWNERSHIP_CONTROLS,
                                 DefaultOwnership.DOCUMENT,
                                 Authorizer.PUBLIC_ACCESS_BLOCK),

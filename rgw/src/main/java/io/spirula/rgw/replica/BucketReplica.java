@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
+import io.spirula.common.stream.LoopStep;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketIndexEntry;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
@@ -12,6 +13,7 @@ import io.spirula.rgw.gateway.MultisiteCallbacks;
 import io.spirula.rgw.gateway.ObjectChangeObserver;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.VersionReplacedException;
+import io.spirula.rgw.replication.ReplicationMark;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
@@ -204,12 +206,38 @@ public final class BucketReplica implements MultisiteCallbacks.SyncLogWriter {
 
     /** Reads a page of the bucket's sync log, which lists the changes that other zones have not acknowledged yet. */
     public CompletableFuture<IndexSectionPage<SyncLogEntry>> marks(ScanPosition from) {
-        return page(from, SyncLogEntry::of);
+        return from.scan(table, PAGE).thenApply(page -> zoneMarks(from, page));
     }
 
     /** Returns a page of the sync log like {@link #marks}, but reads only the shards that are known to have entries. */
     public CompletableFuture<Summarized<IndexSectionPage<SyncLogEntry>>> knownMarks(ScanPosition from) {
-        return table.scanSparse(from, PAGE).thenApply(found -> found.map(page -> decode(from, page, SyncLogEntry::of)));
+        return table.scanSparse(from, PAGE).thenApply(found -> found.map(page -> zoneMarks(from, page)));
+    }
+
+    /** Decodes a page of the sync log without the marks for a replication target. */
+    private static IndexSectionPage<SyncLogEntry> zoneMarks(ScanPosition from, Table.Page read) {
+        IndexSectionPage<Table.Entry> page = decode(from, read, entry -> entry);
+        return new IndexSectionPage<>(
+                page.entries.stream()
+                        .filter(entry -> !ReplicationMark.isMark(entry))
+                        .map(SyncLogEntry::of)
+                        .toList(),
+                page.next);
+    }
+
+    /** Returns whether the sync log has an entry for any zone. */
+    public CompletableFuture<Boolean> hasMarks() {
+        return AsyncLoop.iterate(
+                ScanPosition.start(TableSection.PENDING),
+                from -> marks(from)
+                        .thenApply(page -> page.next == null || !page.entries.isEmpty()
+                                ? LoopStep.last(!page.entries.isEmpty())
+                                : LoopStep.next(page.next)));
+    }
+
+    /** Adds a mark for the bucket's replication target to a change that another zone has sent. */
+    void markForTarget(ObjectChangeObserver.ObjectChangeKind kind, ObjectVersion version, RowCompareAndSet change) {
+        gateway.replication().markForTarget(gateway, bucket, kind, version, change);
     }
 
     private <T> CompletableFuture<IndexSectionPage<T>> page(ScanPosition from, Function<Table.Entry, T> decode) {

@@ -12,6 +12,7 @@ import io.spirula.rgw.gateway.BlobRef;
 import io.spirula.rgw.gateway.BucketIndexEntry;
 import io.spirula.rgw.gateway.GarbageEntry;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.gateway.ObjectChangeObserver;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.UploadedPart;
 import io.spirula.rgw.gateway.WrappedDataKey;
@@ -109,6 +110,7 @@ final class IncomingVersionMerge {
         } else {
             change.put(stored.older(), ObjectVersion.CODEC.toBytes(version));
         }
+        replica.markForTarget(ObjectChangeObserver.ObjectChangeKind.UPDATED, version, change);
         // The merged state differs from both inputs, so the origin zone needs it too.
         return commit(change, replica.record(joined, true, joined.isSameAs(offered) ? origin : "", change));
     }
@@ -206,6 +208,12 @@ final class IncomingVersionMerge {
             change.set(BucketIndexEntry.CELL, row == null ? null : row.toBytes());
             if (!body.isEmpty()) {
                 change.put(BucketIndexEntry.body(next.id()), body);
+            }
+            ReplicatedVersionState local = stored.item();
+            if (version != null) {
+                replica.markForTarget(ObjectChangeObserver.ObjectChangeKind.CREATED, version, change);
+            } else if (local != null && local.version() != null) {
+                replica.markForTarget(ObjectChangeObserver.ObjectChangeKind.REMOVED, local.version(), change);
             }
             return commit(change, replica.record(next, false, origin, change));
         });

@@ -8,8 +8,8 @@ import static io.spirula.rgw.policy.Action.KMS_DECRYPT;
 import static io.spirula.rgw.policy.Action.KMS_GENERATE_DATA_KEY;
 import static io.spirula.rgw.policy.Action.LIST_MULTIPART_UPLOAD_PARTS;
 import static io.spirula.rgw.policy.Action.PUBLISH;
+import static io.spirula.rgw.policy.Action.PUT_REPLICATION_CONFIGURATION;
 
-import io.spirula.common.http.message.Response;
 import io.spirula.rgw.iam.action.AwsQueryProtocol;
 import io.spirula.rgw.iam.action.WebIdentityAction;
 import io.spirula.rgw.message.QueryParameters;
@@ -19,7 +19,6 @@ import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.BucketXmlConfiguration;
 import io.spirula.rgw.operation.DeclaredRights;
 import io.spirula.rgw.operation.GatewayApi;
-import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.RequestTarget;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.policy.Action;
@@ -61,6 +60,7 @@ import io.spirula.rgw.s3.object.GetObject;
 import io.spirula.rgw.s3.object.GetObjectAttributes;
 import io.spirula.rgw.s3.object.PostObject;
 import io.spirula.rgw.s3.object.PutObject;
+import io.spirula.rgw.s3.replication.BucketReplication;
 import io.spirula.rgw.s3.tagging.BucketTagging;
 import io.spirula.rgw.s3.tagging.ObjectTagging;
 import io.spirula.rgw.s3.website.Website;
@@ -70,7 +70,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /** Finds the operation of a request by its method, its target and the subresource in its query. */
@@ -161,7 +160,9 @@ final class Routes {
                 RequestPayment.DOCUMENT::put,
                 PUT_BUCKET_REQUEST_PAYMENT,
                 "set_request_payment");
-        add("bucket GET replication", Routes::noReplication, GET_REPLICATION_CONFIGURATION);
+        add("bucket GET replication", BucketReplication.DOCUMENT::get, GET_REPLICATION_CONFIGURATION);
+        add("bucket PUT replication", BucketReplication::put, PUT_REPLICATION_CONFIGURATION);
+        add("bucket DELETE replication", BucketReplication::delete, PUT_REPLICATION_CONFIGURATION);
         UnsupportedBucketFeature accelerate = new UnsupportedBucketFeature("AccelerateConfiguration");
         add("bucket GET accelerate", accelerate::get, GET_ACCELERATE_CONFIGURATION);
         add("bucket PUT accelerate", accelerate::put, PUT_ACCELERATE_CONFIGURATION);
@@ -242,14 +243,6 @@ final class Routes {
         add("bucket GET " + document.name(), document::get, read);
         add("bucket PUT " + document.name(), document::put, write);
         add("bucket DELETE " + document.name(), document::delete, write);
-    }
-
-    /**
-     * Answers GetBucketReplication with "not found", because only multisite sync policies control replication.
-     * Terraform requests this configuration for every bucket.
-     */
-    private static CompletableFuture<Response> noReplication(RequestContext call) {
-        throw S3Error.REPLICATION_CONFIGURATION_NOT_FOUND.ofBucket(call.bucket().name());
     }
 
     private void add(String request, S3Operation operation, Action action) {

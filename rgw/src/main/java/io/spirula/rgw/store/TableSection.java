@@ -38,8 +38,10 @@ public enum TableSection {
     UPLOAD_CLAIM('w'),
     /** Multisite tombstones of deleted versions, by version id. They keep other zones from bringing a version back. */
     REMOVED('r'),
-    /** The multisite sync log: changes of versions that other zones have not acknowledged yet. */
+    /** The sync log: changes of versions that other zones or a replication target have not acknowledged yet. */
     PENDING('q'),
+    /** The records of the copies that a replication target has, by the sort keys of their versions. */
+    COPY('t'),
     /** The latest change of each row of the root table, for the {@link MetadataCopy}. */
     LAST_CHANGE('J'),
     /** Users, by their id. */

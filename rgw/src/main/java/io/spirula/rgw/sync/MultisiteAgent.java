@@ -10,9 +10,13 @@ import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.MultisiteCallbacks;
+import io.spirula.rgw.gateway.ObjectChangeObserver;
+import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.replica.SyncLogEntry;
+import io.spirula.rgw.replication.ReplicationConfiguration;
+import io.spirula.rgw.replication.ReplicationLog;
 import io.spirula.rgw.rotation.KeyRingUpkeep;
 import io.spirula.rgw.rotation.KeyRotation;
 import io.spirula.rgw.rotation.KeyZone;
@@ -188,6 +192,30 @@ public final class MultisiteAgent implements MultisiteCallbacks, AutoCloseable {
     @Override
     public @Nullable SyncLogWriter journal(Bucket bucket) {
         return zones.neighbours().isEmpty() ? null : zones.replica(bucket);
+    }
+
+    /** Returns whether this is the master zone of the bucket's zone group, or in no realm. */
+    @Override
+    public boolean sendsToTarget(Bucket bucket) {
+        RealmMembership membership = membership();
+        return !membership.isInRealm()
+                || membership
+                        .period()
+                        .home(bucket.documents())
+                        .master()
+                        .equals(membership.self().id());
+    }
+
+    @Override
+    public void markForTarget(
+            GatewayStorageLayer gateway,
+            Bucket bucket,
+            ObjectChangeObserver.ObjectChangeKind kind,
+            ObjectVersion version,
+            RowCompareAndSet change) {
+        if (bucket.document(ReplicationConfiguration.DOCUMENT) != null && sendsToTarget(bucket)) {
+            new ReplicationLog(gateway, bucket).mark(kind, version, change);
+        }
     }
 
     @Override

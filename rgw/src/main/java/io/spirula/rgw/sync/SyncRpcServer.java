@@ -313,8 +313,8 @@ final class SyncRpcServer {
 
     static CompletableFuture<ZoneRpc.BucketEmptinessResponse> contents(BucketReplica replica) {
         return replica.has(TableSection.CURRENT)
-                .thenCompose(objects -> replica.has(TableSection.PENDING)
-                        .thenApply(pending -> new ZoneRpc.BucketEmptinessResponse(objects, pending)));
+                .thenCompose(objects ->
+                        replica.hasMarks().thenApply(pending -> new ZoneRpc.BucketEmptinessResponse(objects, pending)));
     }
 
     /**

@@ -149,6 +149,20 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
         return CompletableFuture.completedFuture(null);
     }
 
+    /**
+     * Returns the data key of a version with SSE-S3 or SSE-KMS for the gateway's own work, or null without encryption.
+     */
+    public static CompletableFuture<@Nullable DataKey> ofStored(GatewayStorageLayer gateway, ObjectVersion version) {
+        Map<String, String> attributes = version.attributes();
+        String kind = attributes.get(ObjectAttributeNames.ENCRYPTION);
+        if (kind == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return kind.equals(KMS)
+                ? KmsEncryption.ofStored(attributes).decrypt(gateway, attributes)
+                : gateway.keyRing().unwrap(wrappedKey(attributes)).thenApply(key -> key);
+    }
+
     /** Returns the data key of a copy's source version, or null if it is not encrypted. */
     public static CompletableFuture<@Nullable DataKey> ofSource(RequestContext call, ObjectVersion version) {
         return find(

@@ -11,6 +11,7 @@ import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.NumberParser;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
+import io.spirula.rgw.replication.ReplicationLog;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption.Reading;
 import java.time.Instant;
@@ -127,7 +128,12 @@ public final class GetObject implements S3Operation {
         ServerSideEncryption.write(response, version.attributes());
         Reading ofHead = wantsChecksums(call) ? Reading.CHECKSUMS : Reading.HEADERS;
         // The stream is opened last, because nothing would close it after a failure.
-        return ServerSideEncryption.ofRead(call, version, head ? ofHead : Reading.DATA)
+        return new ReplicationLog(call.gateway(), call.bucket())
+                .status(call.key(), version)
+                .thenCompose(status -> {
+                    status.ifPresent(known -> response.with("x-amz-replication-status", known.name()));
+                    return ServerSideEncryption.ofRead(call, version, head ? ofHead : Reading.DATA);
+                })
                 .thenCompose(key -> head
                         ? CompletableFuture.completedFuture(ByteSource.EMPTY)
                         : call.objects().read(call.key(), version, key, from, length))

@@ -1,0 +1,242 @@
+package io.spirula.rgw.replication;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.ObjectAttributeNames;
+import io.spirula.rgw.gateway.ObjectVersion;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.xml.XmlElement;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replication configuration of a bucket, as in PutBucketReplication of Amazon S3, with MinIO's element
+ * DeleteReplication. Its role names a {@link ReplicationTarget}. Unlike on S3, existing objects are replicated unless a
+ * rule excludes them, and deletions never are unless a rule asks for them.
+ *
+ * @param target the name of the target
+ * @param bucket the name of the bucket at the target
+ * @param rules the enabled rules, highest priority first
+ * @param since the time from which versions are new ones
+ */
+public record ReplicationConfiguration(String target, String bucket, List<ReplicationRule> rules, Instant since) {
+    /** The name of the bucket's document with the XML. */
+    public static final String DOCUMENT = "replication";
+
+    public static final String ROOT = "ReplicationConfiguration";
+
+    /** The bucket's document with {@link #since}. It outlasts the configuration until its records have been removed. */
+    public static final String SINCE = "replication-since";
+
+    /** The bucket's document whose every change starts a new comparison with the target. */
+    public static final String RESYNC = "replication-resync";
+
+    private static final String BUCKET_ARN = "arn:[\\w-]+:s3:::";
+    private static final String ROLE_ARN = "arn:[\\w-]+:iam::\\w*:role/";
+    private static final int MAX_RULES = 1000;
+
+    /** Returns a bucket's configuration, or null if it has none. */
+    public static @Nullable ReplicationConfiguration of(Bucket bucket) {
+        String stored = bucket.document(DOCUMENT);
+        String since = bucket.document(SINCE);
+        return stored == null
+                ? null
+                : parse(XmlElement.ofStored(stored, ROOT), since == null ? Instant.EPOCH : Instant.parse(since));
+    }
+
+    /** Returns a bucket with another configuration, or without one if {@code document} is null. */
+    public static Bucket store(Bucket bucket, @Nullable String document, Instant now) {
+        boolean begins = document != null && bucket.document(DOCUMENT) == null;
+        return (begins ? bucket.withDocument(SINCE, now.toString()) : bucket).withDocument(DOCUMENT, document);
+    }
+
+    /**
+     * Reads a document.
+     *
+     * @throws S3Exception if it is not valid, or asks for something that the gateway lacks
+     */
+    public static ReplicationConfiguration parse(XmlElement document, Instant since) {
+        allow(document, "Role", "Rule");
+        String target = document.required("Role").replaceFirst("^" + ROLE_ARN, "");
+        S3Error.INVALID_ARGUMENT.throwUnless(
+                target.matches(ReplicationTarget.NAME),
+                "Role must be the name of a replication target, or arn:aws:iam:::role/ and that name.");
+        List<XmlElement> all = document.all("Rule");
+        S3Error.MALFORMED_XML.throwIf(all.isEmpty() || all.size() > MAX_RULES, "A configuration has 1 to 1,000 rules.");
+        Set<String> buckets = new TreeSet<>();
+        Set<String> ids = new HashSet<>();
+        List<ReplicationRule> rules = new ArrayList<>();
+        for (XmlElement element : all) {
+            String id = element.path("ID").text();
+            S3Error.INVALID_ARGUMENT.throwUnless(
+                    id.isEmpty() || id.length() <= 255 && ids.add(id),
+                    "The ID of a rule must be unique, and have at most 255 characters.");
+            ReplicationRule rule = rule(element);
+            buckets.add(element.path("Destination").required("Bucket").replaceFirst("^" + BUCKET_ARN, ""));
+            if (isEnabled(element)) {
+                rules.add(rule);
+            }
+        }
+        S3Error.NOT_IMPLEMENTED.throwIf(buckets.size() > 1, "All rules must have the same destination bucket.");
+        String bucket = buckets.iterator().next();
+        S3Error.INVALID_ARGUMENT.throwUnless(
+                bucket.matches("[A-Za-z0-9][\\w.-]{2,254}"),
+                "The destination must be arn:aws:s3::: and the name of a bucket.");
+        rules.sort(Comparator.comparingInt(ReplicationRule::priority).reversed());
+        return new ReplicationConfiguration(target, bucket, List.copyOf(rules), since);
+    }
+
+    private static ReplicationRule rule(XmlElement rule) {
+        allow(
+                rule,
+                "ID",
+                "Priority",
+                "Status",
+                "Prefix",
+                "Filter",
+                "Destination",
+                "ExistingObjectReplication",
+                "DeleteMarkerReplication",
+                "DeleteReplication",
+                "SourceSelectionCriteria");
+        XmlElement destination = rule.child("Destination", "A rule needs a Destination.");
+        allow(destination, "Bucket", "StorageClass", "EncryptionConfiguration", "Metrics", "ReplicationTime");
+        allow(destination.path("EncryptionConfiguration"), "ReplicaKmsKeyID");
+        allow(destination.path("Metrics"), "Status");
+        S3Error.NOT_IMPLEMENTED.throwIf(
+                isEnabled(destination, "ReplicationTime", false), "The gateway promises no ReplicationTime.");
+        XmlElement criteria = rule.path("SourceSelectionCriteria");
+        allow(criteria, "SseKmsEncryptedObjects", "ReplicaModifications"); // No version here is a replica.
+        String priority = rule.value("Priority");
+        S3Error.INVALID_ARGUMENT.throwUnless(
+                priority == null || priority.matches("[0-9]{1,9}"), "Priority must be a natural number.");
+
+        XmlElement outer = rule.path("Filter");
+        S3Error.MALFORMED_XML.throwIf(
+                outer.children().size() > 1 || rule.child("Prefix") != null && rule.child("Filter") != null,
+                "Several conditions belong into And.");
+        XmlElement filter = outer.child("And") == null ? outer : outer.path("And");
+        allow(filter, "Prefix", "Tag");
+        Map<String, String> tags = new TreeMap<>();
+        filter.all("Tag")
+                .forEach(tag -> S3Error.INVALID_ARGUMENT.throwUnless(
+                        tags.put(tag.exact("Key"), tag.exact("Value")) == null, "A filter names a tag twice."));
+
+        boolean deleteMarkers = isEnabled(rule, "DeleteMarkerReplication", false);
+        Boolean versionDeletions =
+                rule.child("DeleteReplication") == null ? null : isEnabled(rule, "DeleteReplication", false);
+        S3Error.INVALID_REQUEST.throwIf(
+                !tags.isEmpty() && (deleteMarkers || Boolean.TRUE.equals(versionDeletions)),
+                "A rule with a tag filter cannot replicate deletions.");
+        return new ReplicationRule(
+                priority == null ? 0 : Integer.parseInt(priority),
+                (rule.child("Prefix") == null ? filter : rule).path("Prefix").text(),
+                tags,
+                isEnabled(rule, "ExistingObjectReplication", true),
+                deleteMarkers,
+                versionDeletions,
+                isEnabled(criteria, "SseKmsEncryptedObjects", true),
+                headerValue(destination, "StorageClass"),
+                headerValue(destination.path("EncryptionConfiguration"), "ReplicaKmsKeyID"));
+    }
+
+    private static String headerValue(XmlElement parent, String name) {
+        String value = parent.path(name).text().strip();
+        S3Error.INVALID_ARGUMENT.throwUnless(value.matches("[!-~]{0,2048}"), name + " is not valid.");
+        return value;
+    }
+
+    /** Refuses unknown and repeated elements, which would otherwise be stored without any effect. */
+    private static void allow(XmlElement parent, String... names) {
+        Set<String> seen = new HashSet<>();
+        for (XmlElement child : parent.children()) {
+            String name = child.name();
+            if (!List.of(names).contains(name)) {
+                throw S3Error.NOT_IMPLEMENTED.exception(
+                        "The gateway does not support " + name + " in " + parent.name() + ".");
+            }
+            if (!seen.add(name) && !name.equals("Rule") && !name.equals("Tag")) {
+                throw XmlElement.malformed("The element " + parent.name() + " has " + name + " twice.");
+            }
+        }
+    }
+
+    private static boolean isEnabled(XmlElement parent, String name, boolean byDefault) {
+        return parent.child(name) == null ? byDefault : isEnabled(parent.path(name));
+    }
+
+    private static boolean isEnabled(XmlElement element) {
+        return switch (element.required("Status")) {
+            case "Enabled" -> true;
+            case "Disabled" -> false;
+            default -> throw XmlElement.malformed("Status must be Enabled or Disabled.");
+        };
+    }
+
+    /**
+     * Returns the stored target if a bucket may use it with this configuration.
+     *
+     * @throws S3Exception with InvalidArgument otherwise
+     */
+    public ReplicationTarget require(@Nullable ReplicationTarget stored, Bucket source) {
+        if (stored == null || !stored.owners().contains(source.owner())) {
+            throw S3Error.INVALID_ARGUMENT.exception("The bucket's owner has no replication target " + target
+                    + ". An administrator adds one with radosgw-admin replication target add.");
+        }
+        return stored;
+    }
+
+    /** Returns a short hash of the server and the bucket with the copies. Records of other destinations are void. */
+    public String destination(ReplicationTarget stored) {
+        return CopyRecord.digest(stored.url() + "/" + bucket);
+    }
+
+    /** Returns whether a rule may select versions of a key. */
+    public boolean covers(Bytes key) {
+        return rules.stream().anyMatch(rule -> rule.covers(key));
+    }
+
+    /** Returns the longest prefix of all keys that the rules may select. */
+    public String commonPrefix() {
+        String common = rules.isEmpty() ? "" : rules.getFirst().prefix();
+        for (ReplicationRule rule : rules) {
+            while (!rule.prefix().startsWith(common)) {
+                common = common.substring(0, common.offsetByCodePoints(common.length(), -1));
+            }
+        }
+        return common;
+    }
+
+    /** Returns the rule by which a version is replicated, or null if it is not. */
+    public @Nullable ReplicationRule ruleFor(Bytes key, ObjectVersion version) {
+        ReplicationRule rule = firstRule(key, version.tags());
+        boolean isKms = "aws:kms".equals(version.attribute(ObjectAttributeNames.ENCRYPTION));
+        return rule == null
+                        || version.deleteMarker() && !rule.deleteMarkers()
+                        || isKms && !rule.kmsObjects()
+                        || !rule.existing() && version.modified().isBefore(since)
+                ? null
+                : rule;
+    }
+
+    /** Returns the rule that decides about deletions of a key, or null if there is none. */
+    public @Nullable ReplicationRule ruleForDeletions(Bytes key) {
+        return firstRule(key, Map.of());
+    }
+
+    private @Nullable ReplicationRule firstRule(Bytes key, Map<String, String> tags) {
+        return rules.stream()
+                .filter(rule -> rule.covers(key)
+                        && tags.entrySet().containsAll(rule.tags().entrySet()))
+                .findFirst()
+                .orElse(null);
+    }
+}

@@ -1,0 +1,320 @@
+package io.spirula.rgw.replication.send;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.rgw.gateway.ObjectVersion;
+import io.spirula.rgw.replication.CopyRecord;
+import io.spirula.rgw.replication.ReplicationMark;
+import io.spirula.rgw.replication.VersionOutline;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Looks at one key at the target before anything is written there, and corrects the key's records. It finds the copies
+ * that have no record: those of a request whose answer was lost, of a gateway that died, or from before the rule.
+ */
+final class CopySearch {
+    /** The error of a comparison between the times of both sides. HTTP has whole seconds. */
+    private static final Duration MARGIN = Duration.ofSeconds(3);
+
+    private static final int FIRST_PAGE = 16;
+    private static final int PAGE = 1000;
+
+    private final BucketLink link;
+    private final TargetBucket remote;
+    private final Bytes key;
+    private final KeyHistory history;
+    private final boolean isWhole;
+    private final int limit;
+
+    /** The versions of the key at the target as far as they have been read, newest first. */
+    private final List<VersionOutline> found = new ArrayList<>();
+
+    /** Thrown if the target has lost a copy, so that all versions of the key have to be compared. */
+    static final class CopyLost extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        CopyLost() {
+            super("the target has lost a copy", null, false, false);
+        }
+    }
+
+    /** @param isWhole whether the history has all versions, and all their copies are to be checked */
+    CopySearch(BucketLink link, Bytes key, KeyHistory history, boolean isWhole, int limit) {
+        this.link = link;
+        this.remote = link.remote();
+        this.key = key;
+        this.history = history;
+        this.isWhole = isWhole;
+        this.limit = limit;
+    }
+
+    /** Corrects the records, and returns the target's current version unless it has none or a delete marker. */
+    CompletableFuture<Optional<VersionOutline>> run() {
+        return remote.head(key).thenCompose(head -> {
+            Optional<VersionOutline> current = head.map(TargetBucket.Head::version);
+            CompletableFuture<Void> read = needsListing(current) ? list() : CompletableFuture.allOf();
+            return read.thenCompose(x -> {
+                        // MinIO leaves some keys out of its listings.
+                        current.filter(version -> found.stream()
+                                        .noneMatch(other -> other.id().equals(version.id())))
+                                .ifPresent(found::addFirst);
+                        return dropLostCopies(current);
+                    })
+                    .thenCompose(x -> adoptVersions())
+                    .thenRun(() -> adoptGoneVersions(head))
+                    .thenApply(x -> current);
+        });
+    }
+
+    /** Returns whether the target's current version leaves open which copies it has. */
+    private boolean needsListing(Optional<VersionOutline> current) {
+        if (!remote.isVersioned()) {
+            return false;
+        }
+        List<SourceVersion> unsent = history.unsent();
+        Set<String> written = history.ordersOf(ReplicationMark.Kind.WRITTEN);
+        Map<String, VersionOutline> gone = unrecordedGoneVersions();
+        if (isWhole && !history.copies().isEmpty()
+                || unsent.stream().anyMatch(version -> history.copy(version.order()) != null)
+                || !written.containsAll(gone.keySet())) {
+            return true;
+        }
+        if (current.isPresent()) {
+            return owner(current.get()) == null;
+        }
+        SourceVersion last = history.lastSent();
+        return Stream.concat(unsent.stream().map(SourceVersion::outline), gone.values().stream())
+                        .anyMatch(VersionOutline::deleteMarker)
+                || (last == null ? unsent.size() > 1 : !last.outline().deleteMarker());
+    }
+
+    private Map<String, VersionOutline> unrecordedGoneVersions() {
+        Map<String, VersionOutline> gone = history.goneVersions();
+        gone.keySet().removeIf(order -> history.copy(order) != null);
+        return gone;
+    }
+
+    /** Lists the key's versions down to the copy of the last version that was sent, or all of them. */
+    private CompletableFuture<Void> list() {
+        boolean isAll = isWhole || !unrecordedGoneVersions().isEmpty();
+        CopyRecord anchor = anchor();
+        Set<String> seen = new HashSet<>();
+        return AsyncLoop.follow(
+                        "",
+                        markers -> remote.list(key, markers, markers.isEmpty() ? FIRST_PAGE : PAGE)
+                                .thenApply(page -> {
+                                    // Some servers repeat the marker's version on the next page.
+                                    page.entries().stream()
+                                            .filter(entry -> entry.key().equals(key)
+                                                    && seen.add(entry.version().id()))
+                                            .forEach(entry -> found.add(entry.version()));
+                                    if (found.size() > limit) {
+                                        throw new KeyHistory.TooLong(limit);
+                                    }
+                                    boolean isDone = !page.entries().stream()
+                                                    .allMatch(
+                                                            entry -> entry.key().equals(key))
+                                            || !isAll && anchor != null && seen.contains(anchor.id());
+                                    return Optional.ofNullable(isDone ? null : page.next());
+                                }))
+                .thenCompose(x -> isWhole || anchor == null || seen.contains(anchor.id())
+                        ? completedFuture(true)
+                        : remote.has(key, anchor.id()))
+                .thenAccept(exists -> {
+                    if (!exists) {
+                        throw new CopyLost();
+                    }
+                });
+    }
+
+    private @Nullable CopyRecord anchor() {
+        SourceVersion last = history.lastSent();
+        return last == null ? null : history.copy(last.order());
+    }
+
+    private CompletableFuture<Void> dropLostCopies(Optional<VersionOutline> current) {
+        if (!isWhole) {
+            return CompletableFuture.allOf();
+        }
+        Set<String> listed = found.stream().map(VersionOutline::id).collect(Collectors.toSet());
+        return AsyncLoop.each(history.versions(), version -> {
+            CopyRecord copy = history.copy(version.order());
+            CompletableFuture<Boolean> exists = copy == null || listed.contains(copy.id())
+                    ? completedFuture(true)
+                    : remote.isVersioned() ? remote.has(key, copy.id()) : completedFuture(current.isPresent());
+            return exists.thenAccept(isThere -> {
+                if (!isThere) {
+                    history.record(version.order(), null);
+                }
+            });
+        });
+    }
+
+    /** Returns the sort key of the version whose recorded copy this is, or null. */
+    private @Nullable String owner(VersionOutline version) {
+        return owners().get(identity(remote, version.id(), version.etag()));
+    }
+
+    private Map<String, String> owners() {
+        Map<String, String> owners = new HashMap<>();
+        history.copies().forEach((order, copy) -> owners.put(identity(remote, copy.id(), copy.etag()), order));
+        return owners;
+    }
+
+    /** Returns what tells a copy from other versions of its key: its id, or its ETag in a bucket without versions. */
+    static String identity(TargetBucket remote, String id, String etag) {
+        return remote.isVersioned() ? id : etag;
+    }
+
+    /** Finds the copies of the first unsent versions among the target's versions above the last known copy. */
+    private CompletableFuture<Void> adoptVersions() {
+        List<SourceVersion> unsent = history.unsent();
+        CopyRecord anchor = anchor();
+        List<VersionOutline> candidates = found.stream()
+                .takeWhile(version -> anchor == null || !version.id().equals(anchor.id()))
+                .toList()
+                .reversed();
+        if (unsent.isEmpty() || candidates.isEmpty()) {
+            return CompletableFuture.allOf();
+        }
+        Map<String, String> owners = owners();
+        VersionOutline top = candidates.getLast();
+        return align(unsent, candidates, owners)
+                .thenCompose(copies ->
+                        copies.isEmpty() || isCredible(unsent.get(copies.size() - 1), copies.getLast(), top, owners)
+                                ? completedFuture(copies)
+                                : align(unsent, List.of(top), owners))
+                .thenAccept(copies -> {
+                    for (int i = 0; i < copies.size(); i++) {
+                        adopt(unsent.get(i), copies.get(i));
+                    }
+                });
+    }
+
+    /**
+     * Returns whether a match may lie below the target's newest version. An equal object there may instead be the copy
+     * of an earlier version whose deletion was not replicated, unless the versions above it came later.
+     */
+    private boolean isCredible(
+            SourceVersion version, VersionOutline copy, VersionOutline top, Map<String, String> owners) {
+        return copy.equals(top)
+                || version.outline().isSameAs(copy)
+                || owners.containsKey(copy.id())
+                || isClearlyNewer(remote, version.outline(), top) && !owners.containsKey(top.id());
+    }
+
+    /** Returns whether a version at the target was written after one here, beyond any doubt about the clocks. */
+    static boolean isClearlyNewer(TargetBucket remote, VersionOutline here, VersionOutline there) {
+        return remote.delay(here, there).compareTo(MARGIN) > 0;
+    }
+
+    private boolean isClearlyOlder(VersionOutline here, VersionOutline there) {
+        return remote.delay(here, there).plus(MARGIN).isNegative();
+    }
+
+    /** Returns the copies of as many versions from the first one on as the candidates have in the same order. */
+    private CompletableFuture<List<VersionOutline>> align(
+            List<SourceVersion> versions, List<VersionOutline> candidates, Map<String, String> owners) {
+        List<VersionOutline> copies = new ArrayList<>();
+        return AsyncLoop.each(candidates, candidate -> {
+                    if (copies.size() == versions.size()) {
+                        return CompletableFuture.allOf();
+                    }
+                    SourceVersion version = versions.get(copies.size());
+                    String owner = owners.get(identity(remote, candidate.id(), candidate.etag()));
+                    return (owner == null ? isCopy(version, candidate) : completedFuture(owner.equals(version.order())))
+                            .thenAccept(matches -> {
+                                if (matches) {
+                                    copies.add(candidate);
+                                }
+                            });
+                })
+                .thenApply(x -> copies);
+    }
+
+    private CompletableFuture<Boolean> isCopy(SourceVersion version, VersionOutline candidate) {
+        VersionOutline own = version.outline();
+        if (own.isSameAs(candidate) && !own.isNull()) {
+            return completedFuture(true);
+        }
+        if (!own.hasShapeOf(candidate) || isClearlyOlder(own, candidate)) {
+            return completedFuture(false);
+        }
+        if (own.deleteMarker()) {
+            return completedFuture(true);
+        }
+        return link.find(key, version)
+                .thenCompose(whole -> remote.head(key, candidate.id()).thenCompose(head -> {
+                    if (head.isEmpty() || !hasSameMetadata(whole, head.get().headers())) {
+                        return completedFuture(false);
+                    }
+                    // The ETag of the same data differs with other parts, and with some kinds of encryption.
+                    return own.etag().equals(candidate.etag())
+                            ? completedFuture(true)
+                            : link.hasSameData(key, whole, candidate.id());
+                }));
+    }
+
+    /** Returns whether a response has a version's user-defined metadata and no other. */
+    static boolean hasSameMetadata(ObjectVersion version, Headers headers) {
+        return Stream.concat(version.headers().keySet().stream(), headers.names().stream())
+                .filter(name -> name.startsWith("x-amz-meta-"))
+                .allMatch(name -> isSameValue(version.headers().get(name), headers.get(name)));
+    }
+
+    /**
+     * Compares the values of a header. Servers encode those that are not ASCII in different ways, and drop empty ones.
+     */
+    static boolean isSameValue(@Nullable String own, @Nullable String other) {
+        if (own == null || other == null) {
+            return (own == null || own.isBlank()) && (other == null || other.isBlank());
+        }
+        return !own.matches("[ -~]*") || own.replace(" ", "").equals(other.replace(" ", ""));
+    }
+
+    private void adopt(SourceVersion version, VersionOutline copy) {
+        CopyRecord earlier = history.copy(version.order());
+        boolean mayHaveOldTags = history.ordersOf(ReplicationMark.Kind.EDITED).contains(version.order());
+        CopyRecord.Settings settings = earlier != null && earlier.id().equals(copy.id())
+                ? earlier.settings()
+                : mayHaveOldTags ? VersionEdit.UNKNOWN : CopyRecord.Settings.NONE;
+        history.recordCopy(version.order(), version.outline().isNull(), copy.id(), copy.etag(), settings);
+    }
+
+    /** Records the copies of versions that were removed here before their copies had records. */
+    private void adoptGoneVersions(Optional<TargetBucket.Head> head) {
+        Set<String> owned = new HashSet<>(owners().keySet());
+        Set<String> written = history.ordersOf(ReplicationMark.Kind.WRITTEN);
+        Map<String, VersionOutline> byId = new HashMap<>();
+        found.forEach(version -> byId.put(version.id(), version));
+        boolean hidesEtag = head.isPresent() && head.get().headers().has(VersionUpload.ENCRYPTION);
+        unrecordedGoneVersions().forEach((order, gone) -> {
+            // Of a version that was sent, only the last request can lack its record.
+            int depth = written.contains(order) ? 1 : FIRST_PAGE;
+            Stream<VersionOutline> equal = found.stream()
+                    .limit(depth)
+                    .filter(candidate -> gone.hasShapeOf(candidate)
+                            && !isClearlyOlder(gone, candidate)
+                            && (gone.etag().equals(candidate.etag()) || hidesEtag && written.contains(order)));
+            Stream.concat(Stream.ofNullable(byId.get(gone.id())).filter(gone::isSameAs), equal)
+                    .filter(candidate -> owned.add(identity(remote, candidate.id(), candidate.etag())))
+                    .findFirst()
+                    .ifPresent(copy ->
+                            history.recordCopy(order, gone.isNull(), copy.id(), copy.etag(), CopyRecord.Settings.NONE));
+        });
+    }
+}

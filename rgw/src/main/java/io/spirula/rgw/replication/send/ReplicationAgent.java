@@ -1,0 +1,322 @@
+package io.spirula.rgw.replication.send;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.spirula.common.env.Reactor;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.ByteSource;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.BucketRegistry;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.gateway.NamedDocumentStore;
+import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.replication.CopyRecord;
+import io.spirula.rgw.replication.ReplicationConfiguration;
+import io.spirula.rgw.replication.ReplicationLog;
+import io.spirula.rgw.replication.ReplicationState;
+import io.spirula.rgw.replication.ReplicationTarget;
+import io.spirula.rgw.store.CachedTable;
+import io.spirula.rgw.zone.ZoneJson;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the replication of all buckets to their targets in one gateway. */
+public final class ReplicationAgent implements AutoCloseable {
+    private static final Duration POLL = Duration.ofSeconds(1);
+
+    /** The time after which the buckets are listed again although none is known to have changed. */
+    private static final Duration LISTING_PERIOD = Duration.ofMinutes(1);
+
+    /** The number of idle buckets that are polled in a second, at most. */
+    private static final int POLLS_PER_SECOND = 100;
+
+    /** The factor between the time that listing the buckets has taken, and the pause before the next listing. */
+    private static final int REST = 10;
+
+    private final GatewayStorageLayer gateway;
+    private final Reactor reactor;
+    private final TargetTransport transport;
+    private final BucketLink.DataKeys keys;
+    private final String name;
+
+    /** The buckets that have a configuration, or have had one, by their ids. */
+    private final Map<String, Watch> watches = new TreeMap<>();
+
+    private final Map<String, TransferSlots> slots = new HashMap<>();
+    private volatile List<BucketStatus> statuses = List.of();
+    private volatile boolean closed;
+    private long listedRevision = CachedTable.UNKNOWN_REVISION;
+    private long listedNanos;
+
+    /**
+     * The replication of one bucket, as any gateway of the sending zone knows it.
+     *
+     * @param bucket the bucket's name, with its tenant
+     * @param target the name of the target
+     */
+    public record BucketStatus(String bucket, String target, String targetBucket, ReplicationState state) {}
+
+    /** @param reactor the reactor on which the gateway's store and the transport complete their futures */
+    public ReplicationAgent(
+            GatewayStorageLayer gateway, Reactor reactor, TargetTransport transport, BucketLink.DataKeys keys) {
+        this.gateway = gateway;
+        this.reactor = reactor;
+        this.transport = transport;
+        this.keys = keys;
+        name = gateway.uniqueName();
+    }
+
+    /** Starts the background tasks. */
+    public void start() {
+        reactor.execute(this::followBuckets);
+    }
+
+    /**
+     * Returns the replicated buckets in the order of their names, as of a few seconds ago. Any thread may call this.
+     */
+    public List<BucketStatus> statuses() {
+        return statuses;
+    }
+
+    private void followBuckets() {
+        if (closed) {
+            return;
+        }
+        long startNanos = reactor.clock().nanoTime();
+        gateway.background().startRecurring("find the buckets to replicate", this::listBuckets, () -> {
+            statuses = watches.values().stream()
+                    .flatMap(watch -> watch.status().stream())
+                    .sorted(Comparator.comparing(BucketStatus::bucket))
+                    .toList();
+            long restNanos = REST * (reactor.clock().nanoTime() - startNanos);
+            later(
+                    Duration.ofNanos(Math.clamp(restNanos, POLL.toNanos(), LISTING_PERIOD.toNanos() / 4)),
+                    this::followBuckets);
+        });
+    }
+
+    private void later(Duration delay, Runnable task) {
+        if (!closed) { // The reactor may have stopped, too.
+            reactor.schedule(delay, task);
+        }
+    }
+
+    private CompletableFuture<Void> listBuckets() {
+        long revision = gateway.metadataRevision();
+        long startNanos = reactor.clock().nanoTime();
+        if (revision == listedRevision
+                && revision != CachedTable.UNKNOWN_REVISION
+                && startNanos - listedNanos < LISTING_PERIOD.toNanos()) {
+            return CompletableFuture.allOf();
+        }
+        Set<String> seen = new HashSet<>();
+        // A gateway that has never had a target does not read its buckets.
+        return ReplicationTarget.wasEverAdded(gateway.settings())
+                .thenCompose(any -> !any
+                        ? CompletableFuture.allOf()
+                        : gateway.buckets()
+                                .each(bucket -> {
+                                    if (bucket.document(ReplicationConfiguration.SINCE) == null) {
+                                        return CompletableFuture.allOf();
+                                    }
+                                    seen.add(bucket.id());
+                                    return follow(bucket);
+                                })
+                                .thenRun(() -> {
+                                    listedRevision = revision;
+                                    listedNanos = startNanos;
+                                }))
+                .thenRun(() -> watches.keySet().retainAll(seen));
+    }
+
+    /** Starts to watch a bucket anew if anything has changed that decides what is sent where. */
+    private CompletableFuture<Void> follow(Bucket listed) {
+        Bucket bucket = listed.withOnly(
+                ReplicationConfiguration.DOCUMENT, ReplicationConfiguration.SINCE, ReplicationConfiguration.RESYNC);
+        ReplicationConfiguration configuration =
+                gateway.replication().sendsToTarget(listed) ? ReplicationConfiguration.of(bucket) : null;
+        CompletableFuture<@Nullable ReplicationTarget> target = configuration == null
+                ? completedFuture(null)
+                : ReplicationTarget.find(gateway.settings(), configuration.target());
+        return target.thenAccept(stored -> {
+            Watch old = watches.get(bucket.id());
+            if (old == null
+                    || !old.bucket.equals(bucket)
+                    || !Objects.equals(old.configuration, configuration)
+                    || !Objects.equals(old.target, stored)) {
+                Watch watch = new Watch(bucket, configuration, stored);
+                watches.put(bucket.id(), watch);
+                watch.poll();
+            }
+        });
+    }
+
+    /** One bucket with one configuration. It ends when it is no longer among the {@link #watches}. */
+    private final class Watch {
+        final Bucket bucket;
+        /** The configuration; null if it has been removed, or another zone sends the bucket. */
+        final @Nullable ReplicationConfiguration configuration;
+
+        final @Nullable ReplicationTarget target;
+        final SenderLease lease;
+
+        @Nullable
+        BucketReplicator replicator;
+
+        String problem = "";
+        boolean isBusy;
+        boolean isCleared;
+
+        Watch(Bucket bucket, @Nullable ReplicationConfiguration configuration, @Nullable ReplicationTarget target) {
+            this.bucket = bucket;
+            this.configuration = configuration;
+            this.target = target;
+            lease = new SenderLease(gateway, bucket, reactor.clock(), name);
+            if (configuration != null) {
+                try {
+                    replicator = replicator(configuration, configuration.require(target, bucket));
+                } catch (S3Exception e) {
+                    problem = String.valueOf(e.getMessage());
+                }
+            }
+        }
+
+        private BucketReplicator replicator(ReplicationConfiguration rules, ReplicationTarget server) {
+            var link = new BucketLink(
+                    gateway,
+                    bucket,
+                    rules,
+                    new TargetBucket(this::send, server, rules.bucket(), gateway.clock()),
+                    keys);
+            String hash = CopyRecord.digest(String.join(
+                    "\n", bucket.documents().toString(), ZoneJson.write(server).utf8()));
+            return new BucketReplicator(
+                    link,
+                    reactor,
+                    lease,
+                    slots.computeIfAbsent(server.name(), x -> new TransferSlots()),
+                    hash,
+                    this::isOpen);
+        }
+
+        boolean isOpen() {
+            return !closed && equals(watches.get(bucket.id()));
+        }
+
+        /** Sends a request, and breaks it off when this gateway may no longer send. */
+        private CompletableFuture<TargetTransport.Reply> send(ReplicationTarget server, TargetTransport.Call call) {
+            if (!isOpen() || !lease.isHeld()) {
+                call.body().close();
+                return CompletableFuture.failedFuture(leaseEnded());
+            }
+            ByteSource body = call.body()
+                    .through(read -> read.thenApply(piece -> {
+                        if (!isOpen() || !lease.isHeld()) {
+                            throw leaseEnded();
+                        }
+                        return piece;
+                    }));
+            return transport.send(
+                    server,
+                    new TargetTransport.Call(
+                            call.method(),
+                            call.target(),
+                            call.headers(),
+                            body,
+                            call.length(),
+                            call.timeout(),
+                            call.sink()));
+        }
+
+        private static TargetException leaseEnded() {
+            return new TargetException("this gateway could not renew its lease on the bucket in time");
+        }
+
+        void poll() {
+            if (!isOpen()) {
+                return;
+            }
+            gateway.background()
+                    .start(
+                            "replicate bucket " + bucket.qualifiedName(),
+                            () -> work().thenAccept(hadWork -> isBusy = hadWork)
+                                    .exceptionally(BucketRegistry.ifRemoved(null)),
+                            () -> later(
+                                    POLL.multipliedBy(isBusy ? 1 : 1 + watches.size() / POLLS_PER_SECOND), this::poll));
+        }
+
+        private CompletableFuture<Boolean> work() {
+            if (replicator != null) {
+                return replicator.poll();
+            }
+            if (configuration != null) {
+                return lease.read().thenApply(x -> false);
+            }
+            return (isCleared ? CompletableFuture.allOf() : clear()).thenApply(x -> false);
+        }
+
+        /** Removes what the replication has stored. The state goes first, so that a later one compares everything. */
+        private CompletableFuture<Void> clear() {
+            NamedDocumentStore settings = gateway.settings(bucket);
+            Supplier<CompletableFuture<Boolean>> dropState = () -> ReplicationState.read(settings)
+                    .thenCompose(state -> state.equals(ReplicationState.NONE)
+                            ? completedFuture(true)
+                            : state.replace(settings, ReplicationState.NONE));
+            // The last sender needs a moment to notice the change.
+            return AsyncLoop.pause(reactor, TargetAvailability.SETTLING)
+                    .thenCompose(x -> isOpen() ? dropState.get() : completedFuture(false))
+                    .thenCompose(isDropped -> !isDropped
+                            ? CompletableFuture.allOf()
+                            : new ReplicationLog(gateway, bucket)
+                                    .clear(this::isOpen)
+                                    .thenCompose(x -> forget())
+                                    .thenRun(() -> isCleared = true));
+        }
+
+        /** Removes the last trace of a configuration from the bucket, in the zone that has sent it. */
+        private CompletableFuture<?> forget() {
+            return gateway.buckets()
+                    .findAgain(bucket)
+                    .thenCompose(found ->
+                            found == null || !isOpen() || !gateway.replication().sendsToTarget(found)
+                                    ? CompletableFuture.allOf()
+                                    : gateway.buckets()
+                                            .update(
+                                                    found,
+                                                    now -> now.hasSameDocuments(
+                                                                            bucket,
+                                                                            ReplicationConfiguration.DOCUMENT,
+                                                                            ReplicationConfiguration.SINCE)
+                                                                    && now.document(ReplicationConfiguration.DOCUMENT)
+                                                                            == null
+                                                            ? now.withDocument(ReplicationConfiguration.SINCE, null)
+                                                                    .withDocument(ReplicationConfiguration.RESYNC, null)
+                                                            : now)
+                                            .thenAccept(x -> {}));
+        }
+
+        Optional<BucketStatus> status() {
+            ReplicationState state =
+                    problem.isEmpty() ? lease.state() : lease.state().withProblem(problem);
+            return Optional.ofNullable(configuration)
+                    .map(rules -> new BucketStatus(bucket.qualifiedName(), rules.target(), rules.bucket(), state));
+        }
+    }
+
+    /** Ends the background tasks. Requests in flight are broken off with their next piece. */
+    @Override
+    public void close() {
+        closed = true;
+    }
+}

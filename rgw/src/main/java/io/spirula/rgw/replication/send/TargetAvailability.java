@@ -1,0 +1,101 @@
+package io.spirula.rgw.replication.send;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Clock;
+import io.spirula.rgw.stream.BackgroundTasks;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** Knows whether a target takes requests, and tells its outages from the failures of single keys. */
+final class TargetAvailability {
+    /** The time in which a target is expected to finish a request whose sender has given up on it. */
+    static final Duration SETTLING = Duration.ofSeconds(5);
+
+    private static final Duration REFRESH = Duration.ofSeconds(30);
+    private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(1);
+
+    private final BucketLink link;
+    private final Clock clock;
+    private CompletableFuture<Void> probe = CompletableFuture.allOf();
+    private long probedNanos;
+    private boolean isUp;
+    private String problem = "";
+    private long pausedUntilNanos;
+
+    /** Whether requests of another gateway, or of an earlier process, may still arrive at the target. */
+    private boolean mustSettle;
+
+    /** The keys whose requests an outage has cut off, and the time from which they may be tried again. */
+    private final Set<Bytes> unsettled = new HashSet<>();
+
+    private long settledNanos;
+
+    TargetAvailability(BucketLink link, Clock clock) {
+        this.link = link;
+        this.clock = clock;
+        pausedUntilNanos = clock.nanoTime();
+    }
+
+    /** Returns the reason why the last probe has failed, or an empty text. */
+    String problem() {
+        return problem;
+    }
+
+    boolean isUp() {
+        return isUp && clock.nanoTime() - pausedUntilNanos >= 0;
+    }
+
+    /** Returns whether no earlier request for a key may still take effect. */
+    boolean isSettled(Bytes key) {
+        if (isUp && clock.nanoTime() - settledNanos >= 0) {
+            unsettled.clear();
+        }
+        return !unsettled.contains(key);
+    }
+
+    /** Sends nothing until the target has had time to finish the requests of an earlier sender. */
+    void takeOver() {
+        isUp = false;
+        mustSettle = true;
+    }
+
+    /** Probes the target if it is down, or if the last probe is old. */
+    CompletableFuture<Void> refresh() {
+        return !isUp || clock.nanoTime() - probedNanos >= REFRESH.toNanos() ? probe() : CompletableFuture.allOf();
+    }
+
+    private CompletableFuture<Void> probe() {
+        if (probe.isDone()) {
+            probedNanos = clock.nanoTime();
+            probe = link.remote().probe(link.bucket().versioning()).whenComplete((x, error) -> {
+                if (error == null && !isUp) {
+                    settledNanos = clock.nanoTime() + SETTLING.toNanos();
+                    pausedUntilNanos = mustSettle ? settledNanos : pausedUntilNanos;
+                    mustSettle = false;
+                }
+                isUp = error == null;
+                problem = error == null ? "" : BackgroundTasks.reason(error);
+            });
+        }
+        return probe;
+    }
+
+    /** Succeeds if the target works, so that an error concerns only one key. */
+    CompletableFuture<Void> blame(Bytes key, Throwable error) {
+        if (!(error instanceof TargetException refusal)) {
+            return CompletableFuture.allOf();
+        }
+        if (refusal.isOverload()) {
+            pausedUntilNanos = Math.max(pausedUntilNanos, clock.nanoTime() + SHORTEST_PAUSE.toNanos());
+        }
+        boolean isFresh =
+                probe.isDone() && refusal.status() != 0 && clock.nanoTime() - probedNanos < SHORTEST_PAUSE.toNanos();
+        return (isFresh ? probe : probe()).whenComplete((x, outage) -> {
+            if (outage != null) {
+                unsettled.add(key);
+            }
+        });
+    }
+}

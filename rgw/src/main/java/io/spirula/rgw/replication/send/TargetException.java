@@ -1,0 +1,43 @@
+package io.spirula.rgw.replication.send;
+
+import io.spirula.common.env.Futures;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+
+/** A failure to replicate something. The message is one line for the operator. */
+public final class TargetException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    /** The HTTP status; 0 if the failure is not an error response. */
+    private final int status;
+
+    public TargetException(String message) {
+        this(0, message);
+    }
+
+    TargetException(int status, String message) {
+        super(message, null, false, false);
+        this.status = status;
+    }
+
+    int status() {
+        return status;
+    }
+
+    /** Returns whether the target asks for fewer requests, or is full. */
+    boolean isOverload() {
+        return status == 429 || status == 503 || status == 507;
+    }
+
+    /** Returns a handler for {@code exceptionally} that turns responses with these statuses into a value. */
+    static <T> Function<Throwable, T> ifStatus(T value, Integer... statuses) {
+        return error -> {
+            if (Futures.cause(error) instanceof TargetException e
+                    && List.of(statuses).contains(e.status)) {
+                return value;
+            }
+            throw new CompletionException(Futures.cause(error));
+        };
+    }
+}

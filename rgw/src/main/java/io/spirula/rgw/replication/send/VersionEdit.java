@@ -1,0 +1,74 @@
+package io.spirula.rgw.replication.send;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.rgw.gateway.ObjectVersion;
+import io.spirula.rgw.replication.CopyRecord;
+import io.spirula.rgw.xml.XmlWriter;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** Brings the tags and the locks of a copy up to date. */
+record VersionEdit(BucketLink link, Bytes key, ObjectVersion version, CopyRecord copy) {
+    /** The settings of an adopted copy that may have tags which its version no longer has. */
+    static final CopyRecord.Settings UNKNOWN = new CopyRecord.Settings("unknown", "", "", false);
+
+    /** Returns the settings to record during an edit, with which a later attempt sends the changed parts again. */
+    static CopyRecord.Settings during(CopyRecord.Settings has, CopyRecord.Settings wanted) {
+        boolean mayChange = !has.tags().equals(wanted.tags()) || has.legalHold() != wanted.legalHold();
+        return mayChange
+                ? new CopyRecord.Settings(
+                        UNKNOWN.tags(), has.mode(), has.retainUntil(), has.legalHold() || wanted.legalHold())
+                : has;
+    }
+
+    /** Returns the settings that the copy then has. A retention is never shortened, which would need further rights. */
+    CompletableFuture<CopyRecord.Settings> run() {
+        CopyRecord.Settings has = copy.settings();
+        CopyRecord.Settings wanted = CopyRecord.Settings.of(version);
+        Map<String, XmlWriter> documents = new LinkedHashMap<>();
+        if (!has.tags().equals(wanted.tags())) {
+            XmlWriter xml = XmlWriter.s3("Tagging").start("TagSet");
+            version.tags()
+                    .forEach((name, value) -> xml.start("Tag")
+                            .text("Key", name)
+                            .text("Value", value)
+                            .end("Tag"));
+            documents.put("tagging", xml.end("TagSet").end("Tagging"));
+        }
+        if (wanted.isRetained(link.now()) && isStronger(wanted, has)) {
+            documents.put(
+                    "retention",
+                    XmlWriter.s3("Retention")
+                            .text("Mode", wanted.mode())
+                            .text("RetainUntilDate", Instant.parse(wanted.retainUntil()))
+                            .end("Retention"));
+        }
+        if (has.legalHold() != wanted.legalHold()
+                || has.legalHold() && has.tags().equals(UNKNOWN.tags())) {
+            documents.put(
+                    "legal-hold",
+                    XmlWriter.s3("LegalHold")
+                            .text("Status", wanted.legalHold() ? "ON" : "OFF")
+                            .end("LegalHold"));
+        }
+        return AsyncLoop.each(documents.entrySet(), document -> {
+                    String query = link.remote().ofVersion(copy.id(), document.getKey());
+                    // Ceph's gateway refuses an empty set of tags.
+                    return document.getKey().equals("tagging") && wanted.tags().isEmpty()
+                            ? link.remote().send("DELETE", key, query, Map.of())
+                            : link.remote().send("PUT", key, query, Map.of(), document.getValue());
+                })
+                .thenApply(x -> wanted);
+    }
+
+    private static boolean isStronger(CopyRecord.Settings wanted, CopyRecord.Settings has) {
+        if (has.mode().isEmpty() || has.retainUntil().isEmpty()) {
+            return true;
+        }
+        int later = Instant.parse(wanted.retainUntil()).compareTo(Instant.parse(has.retainUntil()));
+        return later > 0 || later == 0 && !wanted.mode().equals(has.mode());
+    }
+}

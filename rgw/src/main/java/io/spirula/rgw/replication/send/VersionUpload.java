@@ -1,0 +1,330 @@
+package io.spirula.rgw.replication.send;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.rgw.checksum.ChecksumAlgorithm;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.gateway.ObjectAttributeNames;
+import io.spirula.rgw.gateway.ObjectVersion;
+import io.spirula.rgw.gateway.UploadedPart;
+import io.spirula.rgw.message.UriEncoding;
+import io.spirula.rgw.message.VersionReplacedException;
+import io.spirula.rgw.replication.CopyRecord;
+import io.spirula.rgw.replication.ReplicationRule;
+import io.spirula.rgw.replication.VersionOutline;
+import io.spirula.rgw.xml.XmlElement;
+import io.spirula.rgw.xml.XmlWriter;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Writes one version that is no delete marker to the target. A multipart object keeps its parts, and so its ETag. */
+final class VersionUpload {
+    static final String ENCRYPTION = "x-amz-server-side-encryption";
+
+    private static final List<ChecksumAlgorithm> COMMON_CHECKSUMS = List.of(
+            ChecksumAlgorithm.CRC32,
+            ChecksumAlgorithm.CRC32C,
+            ChecksumAlgorithm.CRC64NVME,
+            ChecksumAlgorithm.SHA1,
+            ChecksumAlgorithm.SHA256);
+
+    /** The size of the parts of an imported object that has none, and is too large for one request. */
+    private static final long PART_BYTES = 1L << 30;
+
+    private static final int PARALLEL_PARTS = 2;
+
+    private final BucketLink link;
+    private final TargetBucket remote;
+    private final TargetAbilities abilities;
+    private final KeyHistory history;
+    private final Bytes key;
+    private final SourceVersion source;
+    private final ObjectVersion version;
+    private final ReplicationRule rule;
+    private final Optional<VersionOutline> current;
+
+    /** @param md5 the MD5 of the range in hexadecimal digits; empty if it has to be computed */
+    private record Range(int number, long from, long length, String md5) {}
+
+    /** @param current the target's current version, unless it has none or a delete marker */
+    VersionUpload(
+            BucketLink link,
+            TargetAbilities abilities,
+            KeyHistory history,
+            Bytes key,
+            SourceVersion source,
+            ObjectVersion version,
+            Optional<VersionOutline> current) {
+        this.link = link;
+        this.remote = link.remote();
+        this.abilities = abilities;
+        this.history = history;
+        this.key = key;
+        this.source = source;
+        this.version = version;
+        this.rule = requireNonNull(source.rule());
+        this.current = current;
+    }
+
+    /** Returns the copy. */
+    CompletableFuture<VersionOutline> run() {
+        return requireEncryption()
+                .thenCompose(x -> link.objects().parts(key, version))
+                .thenCompose(parts -> parts.isEmpty() && version.size() <= GatewayStorageLayer.MAX_PUT_BYTES
+                        ? put()
+                        : putInParts(ranges(parts)));
+    }
+
+    private Map<String, String> encryption() {
+        if (version.attribute(ObjectAttributeNames.ENCRYPTION) == null) {
+            return Map.of();
+        }
+        if (!rule.kmsKey().isEmpty()) {
+            return Map.of(ENCRYPTION, "aws:kms", ENCRYPTION + "-aws-kms-key-id", rule.kmsKey());
+        }
+        return link.target().allowsPlaintext() ? Map.of() : Map.of(ENCRYPTION, "AES256");
+    }
+
+    /** Fails unless an encrypted version stays so. A server that ignores the header must not get any of its data. */
+    private CompletableFuture<Void> requireEncryption() {
+        Map<String, String> wanted = encryption();
+        if (wanted.isEmpty() || link.target().allowsPlaintext() || abilities.encryptions.contains(wanted)) {
+            return CompletableFuture.allOf();
+        }
+        if (!link.target().usesTls()) {
+            throw new TargetException("the object is encrypted, and the target has neither TLS nor --allow-plaintext");
+        }
+        return remote.send("POST", key, "uploads", wanted)
+                .thenCompose(reply -> abort(remote, key, uploadIn(reply)).thenRun(() -> {
+                    if (!reply.headers().has(ENCRYPTION)) {
+                        throw new TargetException(
+                                "the object is encrypted, and the target neither encrypts it nor has --allow-plaintext");
+                    }
+                    abilities.encryptions.add(wanted);
+                }));
+    }
+
+    private Map<String, String> headers() {
+        Map<String, String> headers = new TreeMap<>(version.headers());
+        headers.putIfAbsent("content-type", "binary/octet-stream");
+        headers.putAll(encryption());
+        if (!rule.storageClass().isEmpty()) {
+            headers.put("x-amz-storage-class", rule.storageClass());
+        }
+        if (!version.tags().isEmpty()) {
+            headers.put(
+                    "x-amz-tagging",
+                    version.tags().entrySet().stream()
+                            .map(tag -> UriEncoding.encode(tag.getKey()) + "=" + UriEncoding.encode(tag.getValue()))
+                            .collect(Collectors.joining("&")));
+        }
+        CopyRecord.Settings settings = CopyRecord.Settings.of(version);
+        if (settings.isRetained(link.now())) {
+            headers.put("x-amz-object-lock-mode", settings.mode());
+            headers.put("x-amz-object-lock-retain-until-date", XmlWriter.time(Instant.parse(settings.retainUntil())));
+        }
+        if (settings.legalHold()) {
+            headers.put("x-amz-object-lock-legal-hold", "ON");
+        }
+        return headers;
+    }
+
+    private CompletableFuture<VersionOutline> put() {
+        Map<String, String> checksum = new TreeMap<>();
+        COMMON_CHECKSUMS.forEach(algorithm -> {
+            String value = version.attribute(ObjectAttributeNames.CHECKSUM + algorithm.name());
+            if (value != null && !value.contains("-") && checksum.isEmpty()) {
+                checksum.put(algorithm.header(), value);
+            }
+        });
+        return conditionally(checksum, optional -> {
+                    Map<String, String> headers = headers();
+                    headers.putAll(optional);
+                    return send("", headers, new Range(0, 0, version.size(), version.etag()));
+                })
+                .thenApply(reply -> copy(reply, reply.headers().get("etag", "")));
+    }
+
+    private VersionOutline copy(TargetTransport.Reply reply, String etag) {
+        return new VersionOutline(
+                TargetBucket.idIn(reply), false, version.size(), TargetBucket.unquoted(etag), link.now());
+    }
+
+    /**
+     * Sends a write that succeeds only if the key is unchanged. So of a request that arrives late and its repetition,
+     * only one adds a version. If the target refuses the headers although the key is unchanged, they are left out.
+     */
+    private CompletableFuture<TargetTransport.Reply> conditionally(
+            Map<String, String> further,
+            Function<Map<String, String>, CompletableFuture<TargetTransport.Reply>> write) {
+        if (!abilities.takesOptionalHeaders) {
+            return write.apply(Map.of());
+        }
+        Map<String, String> optional = new TreeMap<>(further);
+        // Older releases of Ceph's gateway compare the ETag with its quotes.
+        current.ifPresentOrElse(
+                known -> optional.put("if-match", known.etag()), () -> optional.put("if-none-match", "*"));
+        return write.apply(optional).exceptionallyCompose(error -> {
+            if (!(Futures.cause(error) instanceof TargetException e) || e.status() != 412 && e.status() != 501) {
+                return CompletableFuture.failedFuture(error);
+            }
+            return remote.head(key).thenCompose(head -> {
+                if (!head.map(found -> identity(found.version())).equals(current.map(VersionUpload::identity))) {
+                    throw new VersionReplacedException();
+                }
+                // A 501 may have other causes, which must not turn the headers off for all objects.
+                return write.apply(Map.of()).thenApply(reply -> {
+                    abilities.takesOptionalHeaders = false;
+                    return reply;
+                });
+            });
+        });
+    }
+
+    private static List<String> identity(VersionOutline version) {
+        return List.of(version.id(), version.etag());
+    }
+
+    private CompletableFuture<TargetTransport.Reply> send(String query, Map<String, String> headers, Range range) {
+        // An imported version has its source's ETag, which need not be an MD5.
+        CompletableFuture<Bytes> md5 = range.md5.matches("[0-9a-f]{32}") && !version.isImported()
+                ? completedFuture(Bytes.ofHex(range.md5))
+                : link.md5(key, version, range.from, range.length);
+        return md5.thenCompose(sum -> link.read(key, version, range.from, range.length)
+                .thenCompose(data -> {
+                    Map<String, String> all = new TreeMap<>(headers);
+                    all.put("content-md5", Base64.getEncoder().encodeToString(sum.toArray()));
+                    return remote.send("PUT", key, query, all, data, range.length);
+                }));
+    }
+
+    private List<Range> ranges(List<UploadedPart> parts) {
+        List<Range> ranges = new ArrayList<>();
+        long from = 0;
+        for (UploadedPart part : parts) {
+            ranges.add(new Range(part.number(), from, part.size(), part.etag()));
+            from += part.size();
+        }
+        for (; from < version.size(); from += PART_BYTES) {
+            ranges.add(new Range(ranges.size() + 1, from, Math.min(PART_BYTES, version.size() - from), ""));
+        }
+        return ranges;
+    }
+
+    /** Continues the recorded upload, so that a failure costs only the parts in flight. */
+    private CompletableFuture<VersionOutline> putInParts(List<Range> ranges) {
+        SortedMap<Long, String> etags = new TreeMap<>();
+        String begun = history.upload(source.order());
+        CompletableFuture<String> upload =
+                begun.isEmpty() ? createUpload() : listParts(begun, etags).thenApply(x -> begun);
+        return upload.thenCompose(id -> sendParts(id, ranges, etags).thenCompose(x -> complete(id, ranges, etags)))
+                .exceptionallyCompose(error -> {
+                    if (Futures.cause(error) instanceof TargetException e
+                            && (e.status() == 404 || e.status() == 400 && !begun.isEmpty())) {
+                        // The upload is gone, perhaps by a late completion, or useless. The next attempt looks first.
+                        return abort(remote, key, history.upload(source.order()))
+                                .thenCompose(x -> {
+                                    history.record(source.order(), null);
+                                    return CompletableFuture.failedFuture(error);
+                                });
+                    }
+                    return CompletableFuture.failedFuture(error);
+                });
+    }
+
+    private CompletableFuture<String> createUpload() {
+        return remote.send("POST", key, "uploads", headers()).thenCompose(reply -> {
+            String id = uploadIn(reply);
+            history.recordUpload(source, id, CopyRecord.Settings.of(version));
+            return history.save().thenApply(x -> id);
+        });
+    }
+
+    private static String uploadIn(TargetTransport.Reply reply) {
+        String id = TargetBucket.xml(reply, "InitiateMultipartUploadResult")
+                .path("UploadId")
+                .text();
+        if (id.isEmpty()) {
+            throw new TargetException("the target has created an upload without an id");
+        }
+        return TargetBucket.bounded(id);
+    }
+
+    private CompletableFuture<Void> listParts(String upload, SortedMap<Long, String> etags) {
+        return AsyncLoop.follow(
+                0L,
+                after -> remote.send("GET", key, ofUpload(upload) + "&part-number-marker=" + after, Map.of())
+                        .thenApply(reply -> {
+                            XmlElement page = TargetBucket.xml(reply, "ListPartsResult");
+                            page.all("Part")
+                                    .forEach(part -> etags.put(
+                                            TargetBucket.number(
+                                                    part.path("PartNumber").text()),
+                                            TargetBucket.unquoted(
+                                                    part.path("ETag").text())));
+                            long last = etags.isEmpty() ? 0 : etags.lastKey();
+                            return "true".equals(page.value("IsTruncated")) && last > after && last < 10_000
+                                    ? Optional.of(last)
+                                    : Optional.empty();
+                        }));
+    }
+
+    private CompletableFuture<Void> sendParts(String upload, List<Range> ranges, SortedMap<Long, String> etags) {
+        List<Throwable> failures = new ArrayList<>();
+        return AsyncLoop.each(
+                ranges,
+                PARALLEL_PARTS,
+                range -> !failures.isEmpty() || etags.containsKey((long) range.number)
+                        ? CompletableFuture.allOf()
+                        : send("partNumber=" + range.number + "&" + ofUpload(upload), Map.of(), range)
+                                .thenAccept(reply -> etags.put(
+                                        (long) range.number,
+                                        TargetBucket.unquoted(reply.headers().get("etag", ""))))
+                                .whenComplete(
+                                        (x, error) -> Optional.ofNullable(error).ifPresent(failures::add)));
+    }
+
+    private CompletableFuture<VersionOutline> complete(
+            String upload, List<Range> ranges, SortedMap<Long, String> etags) {
+        return conditionally(Map.of(), optional -> {
+                    XmlWriter xml = XmlWriter.s3("CompleteMultipartUpload");
+                    ranges.forEach(range -> xml.start("Part")
+                            .text("PartNumber", range.number)
+                            .tag("ETag", etags.getOrDefault((long) range.number, ""))
+                            .end("Part"));
+                    return remote.send("POST", key, ofUpload(upload), optional, xml.end("CompleteMultipartUpload"));
+                })
+                .thenApply(reply -> copy(
+                        reply,
+                        TargetBucket.xml(reply, "CompleteMultipartUploadResult")
+                                .path("ETag")
+                                .text()));
+    }
+
+    /** Aborts a multipart upload, if the id is not empty and the upload exists. */
+    static CompletableFuture<Void> abort(TargetBucket remote, Bytes key, String upload) {
+        return upload.isEmpty()
+                ? CompletableFuture.allOf()
+                : remote.send("DELETE", key, ofUpload(upload), Map.of())
+                        .thenApply(x -> true)
+                        .exceptionally(TargetException.ifStatus(true, 404))
+                        .thenAccept(x -> {});
+    }
+
+    private static String ofUpload(String upload) {
+        return "uploadId=" + UriEncoding.encode(upload);
+    }
+}

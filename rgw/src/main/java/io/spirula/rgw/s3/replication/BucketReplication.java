@@ -1,0 +1,60 @@
+package io.spirula.rgw.s3.replication;
+
+import io.spirula.common.http.message.Response;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.operation.BucketXmlConfiguration;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.replication.ReplicationConfiguration;
+import io.spirula.rgw.replication.ReplicationTarget;
+import io.spirula.rgw.xml.XmlElement;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Reads, replaces and removes the replication configurations of buckets. */
+public final class BucketReplication {
+    /** The stored ReplicationConfiguration document of a bucket. */
+    public static final BucketXmlConfiguration DOCUMENT = new BucketXmlConfiguration(
+            ReplicationConfiguration.DOCUMENT,
+            ReplicationConfiguration.ROOT,
+            S3Error.REPLICATION_CONFIGURATION_NOT_FOUND,
+            document -> ReplicationConfiguration.parse(document, Instant.EPOCH));
+
+    private BucketReplication() {}
+
+    public static CompletableFuture<Response> put(RequestContext call) {
+        return call.xml(ReplicationConfiguration.ROOT)
+                .thenCompose(document -> check(call.gateway(), call.bucket(), document))
+                .thenCompose(text -> store(call, 200, text));
+    }
+
+    public static CompletableFuture<Response> delete(RequestContext call) {
+        return store(call, 204, null);
+    }
+
+    private static CompletableFuture<Response> store(RequestContext call, int status, @Nullable String text) {
+        return call.updateBucket(
+                status,
+                bucket -> ReplicationConfiguration.store(
+                        bucket, text, call.gateway().clock().now()));
+    }
+
+    /** Returns the text to store for a document. Fails with an S3Exception unless the bucket may have it. */
+    public static CompletableFuture<String> check(GatewayStorageLayer gateway, Bucket bucket, XmlElement document) {
+        ReplicationConfiguration configuration = ReplicationConfiguration.parse(document, Instant.EPOCH);
+        S3Error.INVALID_REQUEST.throwUnless(
+                gateway.store().excludesOldRelease(), "Replication needs the upgrade of the gateways to be finalized.");
+        return ReplicationTarget.find(gateway.settings(), configuration.target())
+                .thenApply(stored -> {
+                    ReplicationTarget target = configuration.require(stored, bucket);
+                    S3Error.INVALID_ARGUMENT.throwIf(
+                            !target.deletesVersions()
+                                    && configuration.rules().stream()
+                                            .anyMatch(rule -> Boolean.TRUE.equals(rule.versionDeletions())),
+                            "DeleteReplication needs a target that an administrator has given --delete-versions.");
+                    return DOCUMENT.text(document);
+                });
+    }
+}
