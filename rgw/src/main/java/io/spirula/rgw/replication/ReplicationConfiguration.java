@@ -6,6 +6,8 @@ import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.xml.XmlElement;
+import io.spirula.rgw.zone.Period;
+import io.spirula.rgw.zone.ZoneJson;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -50,6 +52,17 @@ public record ReplicationConfiguration(String target, String bucket, List<Replic
         return stored == null
                 ? null
                 : parse(XmlElement.ofStored(stored, ROOT), since == null ? Instant.EPOCH : Instant.parse(since));
+    }
+
+    /** Returns a bucket with only the documents that its replication needs. */
+    public static Bucket brief(Bucket bucket) {
+        return bucket.withOnly(DOCUMENT, SINCE, RESYNC, Period.BUCKET_GROUP, Period.BUCKET_REALM);
+    }
+
+    /** Returns a hash of everything that decides what is sent where. Each change starts a comparison. */
+    public static String fingerprint(Bucket bucket, ReplicationTarget target) {
+        return CopyRecord.digest(
+                brief(bucket).documents() + ZoneJson.write(target).utf8());
     }
 
     /** Returns a bucket with another configuration, or without one if {@code document} is null. */

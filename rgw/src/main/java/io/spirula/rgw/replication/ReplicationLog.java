@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The marks and the records of copies in one bucket's index. */
@@ -95,12 +96,22 @@ public record ReplicationLog(GatewayStorageLayer gateway, Bucket bucket) {
                 .toList();
     }
 
-    /** Counts the marks. */
+    /** Counts the marks. Those of the last second may be missing. */
     public CompletableFuture<ReplicationState.Backlog> backlog() {
+        return count(this::marks);
+    }
+
+    /** Counts the marks in all shards of the index. */
+    CompletableFuture<ReplicationState.Backlog> exactBacklog() {
+        return count(from -> from.scan(table(), PAGE).thenApply(page -> new Page(marksIn(page), from.after(page))));
+    }
+
+    private static CompletableFuture<ReplicationState.Backlog> count(
+            Function<ScanPosition, CompletableFuture<Page>> pages) {
         record Step(ScanPosition from, ReplicationState.Backlog sum) {}
         return AsyncLoop.iterate(
                 new Step(ScanPosition.start(TableSection.PENDING), ReplicationState.Backlog.NONE),
-                step -> marks(step.from).thenApply(page -> {
+                step -> pages.apply(step.from).thenApply(page -> {
                     ReplicationState.Backlog sum = step.sum;
                     for (ReplicationMark mark : page.marks) {
                         sum = sum.plus(mark);

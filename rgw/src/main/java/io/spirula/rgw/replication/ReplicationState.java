@@ -78,8 +78,8 @@ public record ReplicationState(
     /** A key with a change that could not be sent. */
     public record FailedKey(String key, String reason) {}
 
-    public ReplicationState withProblem(String other) {
-        return new ReplicationState(holder, renewal, writtenMs, comparison, backlog, other);
+    public ReplicationState with(Backlog other) {
+        return new ReplicationState(holder, renewal, writtenMs, comparison, other, problem);
     }
 
     /** Returns a bucket's state, or {@link #NONE}. */

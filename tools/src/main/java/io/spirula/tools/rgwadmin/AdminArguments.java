@@ -24,7 +24,7 @@ record AdminArguments(List<String> words, AdminParameters parameters) {
             realm-new-name retry-delay-ms rgw-realm rgw-zone rgw-zonegroup secret secret-key source-bucket source-zone
             source-zone-id source-zone-ids source-zones standalone start-date status storage-class subuser sync-from
             sync-from-rm tenant tier-type timeout-sec uid upload-wait url zone-id zone-ids zone-new-name zonegroup-id
-            zonegroup-new-name zones purpose object-owner role-name backup-dir
+            zonegroup-new-name zones purpose object-owner role-name backup-dir target ca-file depth
             """.split("\\s+"));
 
     private static final Set<String> SWITCHES = Set.of("""
@@ -32,6 +32,7 @@ record AdminArguments(List<String> words, AdminParameters parameters) {
             include-all inconsistent-index master only-new prefix-rm pretty-format purge-data purge-keys purge-objects
             read-only remove-deleted reset-stats show-log-entries show-log-sum skip-data staging sync-from-all
             sync-stats system dry-run retire warnings-only yes-i-really-mean-it
+            allow-plaintext delete-versions replace-keys with-deletions
             """.split("\\s+"));
 
     /** Parses the arguments. Underscores and dashes in options are equivalent. */

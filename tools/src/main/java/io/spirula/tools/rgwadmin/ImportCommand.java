@@ -70,19 +70,32 @@ final class ImportCommand {
     }
 
     private static AwsRequestSigner signer(AdminInvocation session) {
+        return new AwsRequestSigner(credentials(session, "source"), region(session, "us-east-1"), "s3");
+    }
+
+    /** Returns the keys for another S3 server, which errors call {@code server}. */
+    static AwsCredentials credentials(AdminInvocation session, String server) {
         Map<String, String> variables = variables(session.environment());
         String accessKey = variables.get(ACCESS_KEY);
         String secretKey = variables.get(SECRET_KEY);
         if (accessKey == null || secretKey == null || session.has("access-key") || session.has("secret-key")) {
-            throw AdminCommandFailed.invalid("ERROR: the source's keys belong in the variables " + ACCESS_KEY + " and "
-                    + SECRET_KEY + "; with the suffix _FILE, these name files");
+            throw keysBelongInVariables(server);
         }
-        String region = variables.getOrDefault(REGION, variables.getOrDefault(DEFAULT_REGION, "us-east-1"));
-        return new AwsRequestSigner(new AwsCredentials(accessKey, secretKey, variables.get(TOKEN)), region, "s3");
+        return new AwsCredentials(accessKey, secretKey, variables.get(TOKEN));
+    }
+
+    static AdminCommandFailed keysBelongInVariables(String server) {
+        return AdminCommandFailed.invalid("ERROR: the " + server + "'s keys belong in the variables " + ACCESS_KEY
+                + " and " + SECRET_KEY + "; with the suffix _FILE, these name files");
+    }
+
+    static String region(AdminInvocation session, String otherwise) {
+        Map<String, String> variables = variables(session.environment());
+        return variables.getOrDefault(REGION, variables.getOrDefault(DEFAULT_REGION, otherwise));
     }
 
     /** Returns the user that {@code --uid} names, or the IAM account that owns the buckets of that user. */
-    private static User owner(AdminInvocation session) {
+    static User owner(AdminInvocation session) {
         session.required("uid");
         User user = user(session, session.parameters().user());
         String account = user.account();

@@ -83,6 +83,8 @@ public final class RadosgwAdmin {
         ClusterStoreCommands.addTo(COMMANDS);
         SyncStatusCommands.addTo(COMMANDS);
         SyncPolicyCommands.addTo(COMMANDS);
+        ReplicationTargetCommands.addTo(COMMANDS);
+        BucketReplicationCommands.addTo(COMMANDS);
     }
 
     /** The options of the configuration on which commands depend. */
@@ -216,7 +218,7 @@ public final class RadosgwAdmin {
         List<String> words = withZoneOptions(args, common);
         AdminArguments arguments = AdminArguments.parse(words);
         AdminParameters given = arguments.parameters();
-        for (String option : List.of("infile", "backup-dir")) {
+        for (String option : List.of("infile", "backup-dir", "ca-file")) {
             if (!given.text(option).isEmpty()) {
                 words.add("--" + option + "=" + Path.of(given.text(option)).toAbsolutePath());
             }
@@ -228,7 +230,9 @@ public final class RadosgwAdmin {
         try {
             String command = String.join(" ", arguments.words());
             Map<String, String> variables =
-                    command.equals(ImportCommand.NAME) ? ImportCommand.variables(environment) : Map.of();
+                    command.equals(ImportCommand.NAME) || ReplicationTargetCommands.WITH_KEYS.contains(command)
+                            ? ImportCommand.variables(environment)
+                            : Map.of();
             InputStream input = System.in;
             if (command.equals(ProvisionCommand.NAME)) {
                 ProvisionCommand.Input file = ProvisionCommand.read(given, environment, () -> System.in);

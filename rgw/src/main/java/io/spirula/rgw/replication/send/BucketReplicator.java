@@ -189,7 +189,9 @@ final class BucketReplicator {
         return FutureFailures.attempt(work)
                 .exceptionallyCompose(
                         error -> isActive() ? CompletableFuture.failedFuture(error) : CompletableFuture.allOf())
-                .exceptionally(BucketRegistry.ifRemoved(null));
+                .thenApply(x -> true)
+                .exceptionally(BucketRegistry.ifRemoved(false))
+                .thenAccept(x -> {});
     }
 
     private long afterRest(long startNanos) {

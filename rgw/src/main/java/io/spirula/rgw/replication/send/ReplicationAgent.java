@@ -9,14 +9,12 @@ import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketRegistry;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.NamedDocumentStore;
-import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.replication.CopyRecord;
 import io.spirula.rgw.replication.ReplicationConfiguration;
 import io.spirula.rgw.replication.ReplicationLog;
 import io.spirula.rgw.replication.ReplicationState;
+import io.spirula.rgw.replication.ReplicationStatus;
 import io.spirula.rgw.replication.ReplicationTarget;
 import io.spirula.rgw.store.CachedTable;
-import io.spirula.rgw.zone.ZoneJson;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -54,18 +52,10 @@ public final class ReplicationAgent implements AutoCloseable {
     private final Map<String, Watch> watches = new TreeMap<>();
 
     private final Map<String, TransferSlots> slots = new HashMap<>();
-    private volatile List<BucketStatus> statuses = List.of();
+    private volatile List<ReplicationStatus> statuses = List.of();
     private volatile boolean closed;
     private long listedRevision = CachedTable.UNKNOWN_REVISION;
     private long listedNanos;
-
-    /**
-     * The replication of one bucket, as any gateway of the sending zone knows it.
-     *
-     * @param bucket the bucket's name, with its tenant
-     * @param target the name of the target
-     */
-    public record BucketStatus(String bucket, String target, String targetBucket, ReplicationState state) {}
 
     /** @param reactor the reactor on which the gateway's store and the transport complete their futures */
     public ReplicationAgent(
@@ -85,7 +75,7 @@ public final class ReplicationAgent implements AutoCloseable {
     /**
      * Returns the replicated buckets in the order of their names, as of a few seconds ago. Any thread may call this.
      */
-    public List<BucketStatus> statuses() {
+    public List<ReplicationStatus> statuses() {
         return statuses;
     }
 
@@ -97,7 +87,7 @@ public final class ReplicationAgent implements AutoCloseable {
         gateway.background().startRecurring("find the buckets to replicate", this::listBuckets, () -> {
             statuses = watches.values().stream()
                     .flatMap(watch -> watch.status().stream())
-                    .sorted(Comparator.comparing(BucketStatus::bucket))
+                    .sorted(Comparator.comparing(ReplicationStatus::bucket))
                     .toList();
             long restNanos = REST * (reactor.clock().nanoTime() - startNanos);
             later(
@@ -142,8 +132,7 @@ public final class ReplicationAgent implements AutoCloseable {
 
     /** Starts to watch a bucket anew if anything has changed that decides what is sent where. */
     private CompletableFuture<Void> follow(Bucket listed) {
-        Bucket bucket = listed.withOnly(
-                ReplicationConfiguration.DOCUMENT, ReplicationConfiguration.SINCE, ReplicationConfiguration.RESYNC);
+        Bucket bucket = ReplicationConfiguration.brief(listed);
         ReplicationConfiguration configuration =
                 gateway.replication().sendsToTarget(listed) ? ReplicationConfiguration.of(bucket) : null;
         CompletableFuture<@Nullable ReplicationTarget> target = configuration == null
@@ -174,7 +163,6 @@ public final class ReplicationAgent implements AutoCloseable {
         @Nullable
         BucketReplicator replicator;
 
-        String problem = "";
         boolean isBusy;
         boolean isCleared;
 
@@ -183,12 +171,8 @@ public final class ReplicationAgent implements AutoCloseable {
             this.configuration = configuration;
             this.target = target;
             lease = new SenderLease(gateway, bucket, reactor.clock(), name);
-            if (configuration != null) {
-                try {
-                    replicator = replicator(configuration, configuration.require(target, bucket));
-                } catch (S3Exception e) {
-                    problem = String.valueOf(e.getMessage());
-                }
+            if (configuration != null && target != null && target.owners().contains(bucket.owner())) {
+                replicator = replicator(configuration, target);
             }
         }
 
@@ -199,8 +183,7 @@ public final class ReplicationAgent implements AutoCloseable {
                     rules,
                     new TargetBucket(this::send, server, rules.bucket(), gateway.clock()),
                     keys);
-            String hash = CopyRecord.digest(String.join(
-                    "\n", bucket.documents().toString(), ZoneJson.write(server).utf8()));
+            String hash = ReplicationConfiguration.fingerprint(bucket, server);
             return new BucketReplicator(
                     link,
                     reactor,
@@ -250,8 +233,8 @@ public final class ReplicationAgent implements AutoCloseable {
             gateway.background()
                     .start(
                             "replicate bucket " + bucket.qualifiedName(),
-                            () -> work().thenAccept(hadWork -> isBusy = hadWork)
-                                    .exceptionally(BucketRegistry.ifRemoved(null)),
+                            () -> work().exceptionally(BucketRegistry.ifRemoved(false))
+                                    .thenAccept(hadWork -> isBusy = hadWork),
                             () -> later(
                                     POLL.multipliedBy(isBusy ? 1 : 1 + watches.size() / POLLS_PER_SECOND), this::poll));
         }
@@ -306,11 +289,9 @@ public final class ReplicationAgent implements AutoCloseable {
                                             .thenAccept(x -> {}));
         }
 
-        Optional<BucketStatus> status() {
-            ReplicationState state =
-                    problem.isEmpty() ? lease.state() : lease.state().withProblem(problem);
+        Optional<ReplicationStatus> status() {
             return Optional.ofNullable(configuration)
-                    .map(rules -> new BucketStatus(bucket.qualifiedName(), rules.target(), rules.bucket(), state));
+                    .map(rules -> ReplicationStatus.of(bucket, rules, target, lease.state()));
         }
     }
 

@@ -1,0 +1,187 @@
+package io.spirula.tools.rgwadmin;
+
+import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.http.HttpTargetTransport;
+import io.spirula.rgw.replication.ReplicationConfiguration;
+import io.spirula.rgw.replication.ReplicationStatus;
+import io.spirula.rgw.replication.ReplicationTarget;
+import io.spirula.rgw.replication.send.BucketLink;
+import io.spirula.rgw.replication.send.ReplicaVerifier;
+import io.spirula.rgw.replication.send.TargetException;
+import io.spirula.rgw.s3.encryption.ServerSideEncryption;
+import io.spirula.rgw.s3.replication.BucketReplication;
+import io.spirula.rgw.xml.XmlElement;
+import io.spirula.rgw.xml.XmlWriter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The {@code radosgw-admin} commands for the replication of a bucket to another S3 server. */
+final class BucketReplicationCommands {
+    private static final int DEFAULT_LISTED = 100;
+
+    private BucketReplicationCommands() {}
+
+    static void addTo(Map<String, AdminSubcommand> commands) {
+        commands.put("bucket replication enable", BucketReplicationCommands::enable);
+        commands.put("bucket replication disable", session -> store(session, session.bucket(), null));
+        commands.put("bucket replication status", BucketReplicationCommands::status);
+        commands.put("bucket replication verify", BucketReplicationCommands::verify);
+        commands.put("bucket replication resync", session -> {
+            String now = session.gateway().clock().now().toString();
+            AdminInvocation.await(session.gateway()
+                    .buckets()
+                    .update(replicated(session), bucket -> bucket.withDocument(ReplicationConfiguration.RESYNC, now)));
+        });
+    }
+
+    /** Returns the buckets that have a configuration, without their other documents. */
+    static List<Bucket> replicatedBuckets(AdminInvocation session) {
+        List<Bucket> found = new ArrayList<>();
+        AdminInvocation.await(session.gateway().buckets().each(bucket -> {
+            if (bucket.document(ReplicationConfiguration.DOCUMENT) != null) {
+                found.add(ReplicationConfiguration.brief(bucket));
+            }
+            return CompletableFuture.allOf();
+        }));
+        return found;
+    }
+
+    private static Bucket replicated(AdminInvocation session) {
+        Bucket bucket = session.bucket();
+        if (bucket.document(ReplicationConfiguration.DOCUMENT) == null) {
+            throw AdminCommandFailed.notFound(
+                    "ERROR: the bucket " + bucket.qualifiedName() + " is not replicated to a target");
+        }
+        return bucket;
+    }
+
+    /** Returns the bucket that {@code --bucket} names, if this zone has the state of its replication. */
+    private static Bucket sent(AdminInvocation session) {
+        Bucket bucket = replicated(session);
+        if (!session.site().sendsToTarget(bucket)) {
+            throw AdminCommandFailed.invalid("ERROR: run this command in the master zone of the bucket's zone group");
+        }
+        return bucket;
+    }
+
+    private static void enable(AdminInvocation session) {
+        Bucket bucket = session.bucket();
+        ReplicationTarget target = ReplicationTargetCommands.find(session);
+        String destination = session.has("dest-bucket") ? session.required("dest-bucket") : bucket.name();
+        XmlWriter xml = XmlWriter.s3(ReplicationConfiguration.ROOT).text("Role", "arn:aws:iam:::role/" + target.name());
+        xml.start("Rule").text("ID", target.name()).text("Priority", 1).text("Status", "Enabled");
+        xml.start("Filter").text("Prefix", session.text("prefix")).end("Filter");
+        xml.start("DeleteMarkerReplication")
+                .text("Status", session.parameters().isOn("with-deletions") ? "Enabled" : "Disabled")
+                .end("DeleteMarkerReplication");
+        xml.start("Destination")
+                .text("Bucket", "arn:aws:s3:::" + destination)
+                .end("Destination")
+                .end("Rule");
+        XmlElement document =
+                XmlElement.parse(xml.end(ReplicationConfiguration.ROOT).toBytes(), ReplicationConfiguration.ROOT);
+        String text = session.await("ERROR: ", () -> BucketReplication.check(session.gateway(), bucket, document));
+        if (!session.isForced()) {
+            Bucket planned = ReplicationConfiguration.store(
+                    bucket, text, session.gateway().clock().now());
+            withLink(
+                    session,
+                    planned,
+                    "ERROR: cannot replicate to the bucket " + destination + " at " + target.url() + ": ",
+                    link -> link.remote().probe(bucket.versioning()));
+        }
+        store(session, bucket, text);
+    }
+
+    private static void store(AdminInvocation session, Bucket bucket, @Nullable String text) {
+        GatewayStorageLayer gateway = session.gateway();
+        AdminInvocation.await(gateway.buckets()
+                .update(
+                        bucket,
+                        now -> ReplicationConfiguration.store(
+                                now, text, gateway.clock().now())));
+    }
+
+    private static <T> T withLink(
+            AdminInvocation session, Bucket bucket, String failure, Function<BucketLink, CompletableFuture<T>> work) {
+        NettyReactor reactor = (NettyReactor) session.site().reactor();
+        try (HttpTargetTransport transport = new HttpTargetTransport(reactor)) {
+            return session.await(
+                    failure,
+                    () -> BucketLink.open(session.gateway(), bucket, transport, ServerSideEncryption::ofStored)
+                            .thenComposeAsync(work, reactor));
+        } catch (TargetException e) {
+            throw new AdminCommandFailed(1, failure + e.getMessage());
+        }
+    }
+
+    private static void status(AdminInvocation session) {
+        if (session.has("bucket")) {
+            ReplicationStatus status = AdminInvocation.await(ReplicationStatus.count(session.gateway(), sent(session)));
+            session.showObject(
+                    "bucket", out -> status.write(out, session.gateway().clock().now()));
+            return;
+        }
+        List<ReplicationStatus> all = replicatedBuckets(session).stream()
+                .filter(session.site()::sendsToTarget)
+                .map(bucket -> AdminInvocation.await(ReplicationStatus.count(session.gateway(), bucket)))
+                .toList();
+        session.show(out -> out.objects(
+                "buckets",
+                "bucket",
+                all,
+                status -> status.write(out, session.gateway().clock().now())));
+    }
+
+    private static void verify(AdminInvocation session) {
+        Bucket bucket = sent(session);
+        ReplicaVerifier.Depth depth = switch (session.text("depth")) {
+            case "", "listing" -> ReplicaVerifier.Depth.LISTING;
+            case "metadata" -> ReplicaVerifier.Depth.METADATA;
+            case "data" -> ReplicaVerifier.Depth.DATA;
+            default -> throw AdminCommandFailed.invalid("ERROR: --depth is listing, metadata or data");
+        };
+        long max = Math.clamp(session.number("max-entries", DEFAULT_LISTED), 0, 100_000);
+        Map<ReplicaVerifier.Kind, Long> counts = new EnumMap<>(ReplicaVerifier.Kind.class);
+        List<ReplicaVerifier.Finding> listed = new ArrayList<>();
+        long versions = withLink(
+                session,
+                bucket,
+                "ERROR: cannot verify the copy: ",
+                link -> ReplicaVerifier.run(link, session.text("prefix"), depth, finding -> {
+                    if (counts.merge(finding.kind(), 1L, Long::sum) <= max) {
+                        listed.add(finding);
+                    }
+                }));
+        listed.sort(Comparator.comparing(ReplicaVerifier.Finding::kind));
+        for (ReplicaVerifier.Finding finding : listed) {
+            session.out()
+                    .println(name(finding.kind()) + ": " + finding.key().replaceAll("\\p{Cntrl}", "?")
+                            + (finding.versionId().isEmpty() ? "" : " (version " + finding.versionId() + ")")
+                            + (finding.detail().isEmpty() ? "" : ": " + finding.detail()));
+        }
+        session.out()
+                .println(bucket.qualifiedName() + ": " + versions + " versions, "
+                        + Stream.of(ReplicaVerifier.Kind.values())
+                                .map(kind -> counts.getOrDefault(kind, 0L) + " " + name(kind))
+                                .collect(Collectors.joining(", ")));
+        if (counts.keySet().stream().anyMatch(kind -> kind != ReplicaVerifier.Kind.EXTRA)) {
+            throw new AdminCommandFailed(1, "");
+        }
+    }
+
+    private static String name(ReplicaVerifier.Kind kind) {
+        return kind.name().toLowerCase(Locale.ROOT);
+    }
+}

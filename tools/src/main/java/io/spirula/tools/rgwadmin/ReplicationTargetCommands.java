@@ -1,0 +1,184 @@
+package io.spirula.tools.rgwadmin;
+
+import static java.util.Objects.requireNonNull;
+
+import io.spirula.common.aws.AwsCredentials;
+import io.spirula.common.aws.EndpointUrl;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.format.Formatter;
+import io.spirula.common.http.client.TrustedAuthorities;
+import io.spirula.common.http.client.UrlAuthority;
+import io.spirula.common.types.Errno;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.replication.ReplicationConfiguration;
+import io.spirula.rgw.replication.ReplicationTarget;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The {@code radosgw-admin} commands for the S3 servers to which buckets may be replicated. */
+final class ReplicationTargetCommands {
+    /** The commands that read the target's keys from the environment. */
+    static final Set<String> WITH_KEYS = Set.of("replication target add", "replication target modify");
+
+    private static final int MAX_AUTHORITIES_BYTES = 64 << 10;
+
+    private ReplicationTargetCommands() {}
+
+    static void addTo(Map<String, AdminSubcommand> commands) {
+        commands.put("replication target add", ReplicationTargetCommands::add);
+        commands.put("replication target modify", session -> store(session, find(session)));
+        commands.put("replication target rm", ReplicationTargetCommands::remove);
+        commands.put(
+                "replication target list",
+                session -> session.show(
+                        out -> out.objects("targets", "target", all(session), target -> write(out, target))));
+    }
+
+    private static List<ReplicationTarget> all(AdminInvocation session) {
+        return AdminInvocation.await(ReplicationTarget.list(session.gateway().settings()));
+    }
+
+    /** Returns the target that {@code --target} names. Fails if there is none. */
+    static ReplicationTarget find(AdminInvocation session) {
+        String name = name(session);
+        return AdminCommandFailed.found(
+                AdminInvocation.await(ReplicationTarget.find(session.gateway().settings(), name)),
+                "ERROR: there is no replication target " + name);
+    }
+
+    private static String name(AdminInvocation session) {
+        String name = session.required("target");
+        if (!name.matches(ReplicationTarget.NAME)) {
+            throw AdminCommandFailed.invalid(
+                    "ERROR: the name of a target has up to 64 letters, digits, dots, dashes and underscores");
+        }
+        return name;
+    }
+
+    private static void add(AdminInvocation session) {
+        String name = name(session);
+        session.required("url");
+        session.required("uid", "ERROR: --uid must name the users whose buckets may use the target");
+        List<ReplicationTarget> known = all(session);
+        if (known.stream().anyMatch(target -> target.name().equals(name))) {
+            throw new AdminCommandFailed(
+                    Errno.EEXIST, "ERROR: the target " + name + " exists; change it with replication target modify");
+        }
+        if (known.size() >= ReplicationTarget.MAX_COUNT) {
+            throw AdminCommandFailed.invalid("ERROR: there are " + known.size() + " targets already");
+        }
+        if (!session.gateway().store().excludesOldRelease()) {
+            throw AdminCommandFailed.invalid("ERROR: replication needs the upgrade of the gateways to be finalized");
+        }
+        store(session, null);
+    }
+
+    private static void store(AdminInvocation session, @Nullable ReplicationTarget old) {
+        ReplicationTarget base =
+                old != null ? old : new ReplicationTarget(name(session), "", "", "", "", List.of(), "", false, false);
+        String url = !session.has("url")
+                ? base.url()
+                : EndpointUrl.parse(session.text("url"))
+                        .filter(parsed -> UrlAuthority.parse(parsed.getRawAuthority()) != null)
+                        .orElseThrow(
+                                () -> AdminCommandFailed.invalid("ERROR: --url must have the form " + EndpointUrl.FORM))
+                        .toString();
+        boolean readsKeys = old == null || session.parameters().isOn("replace-keys");
+        if (session.has("access-key") || session.has("secret-key")) {
+            throw ImportCommand.keysBelongInVariables("target");
+        }
+        AwsCredentials keys = readsKeys
+                ? ImportCommand.credentials(session, "target")
+                : new AwsCredentials(base.accessKey(), base.secretKey());
+        if (keys.sessionToken() != null) {
+            throw AdminCommandFailed.invalid("ERROR: a target needs keys that do not expire; unset AWS_SESSION_TOKEN");
+        }
+        var next = new ReplicationTarget(
+                base.name(),
+                url,
+                readsKeys ? ImportCommand.region(session, old == null ? "us-east-1" : old.region()) : base.region(),
+                keys.accessKey(),
+                keys.secretKey(),
+                session.has("uid") ? owners(session) : base.owners(),
+                session.has("ca-file") ? authorities(session.text("ca-file")) : base.authorities(),
+                session.parameters().isOn("delete-versions", base.deletesVersions()),
+                session.parameters().isOn("allow-plaintext", base.allowsPlaintext()));
+        if (!next.usesTls() && !next.authorities().isEmpty()) {
+            throw AdminCommandFailed.invalid("ERROR: --ca-file is for a target with https://; --ca-file= removes it");
+        }
+        replace(session, base.name(), old, next);
+        session.showObject("target", out -> write(out, next));
+    }
+
+    /** Returns the users that {@code --uid} lists, with their IAM accounts in the place of those that have one. */
+    private static List<String> owners(AdminInvocation session) {
+        return session.list("uid").stream()
+                .map(id -> ImportCommand.owner(session.withParameter("uid", id)).id())
+                .distinct()
+                .toList();
+    }
+
+    private static String authorities(String file) {
+        if (file.isEmpty()) {
+            return "";
+        }
+        try (InputStream in = Files.newInputStream(Path.of(file))) {
+            String text = Bytes.wrap(in.readNBytes(MAX_AUTHORITIES_BYTES + 1)).utf8();
+            if (text.length() > MAX_AUTHORITIES_BYTES
+                    || !text.contains("-----BEGIN CERTIFICATE-----")
+                    || text.contains("PRIVATE KEY")) {
+                throw AdminCommandFailed.invalid(
+                        "ERROR: " + file + " must have up to 64 KiB of certificates in PEM, and no private key");
+            }
+            TrustedAuthorities.of(text);
+            return text;
+        } catch (IOException | GeneralSecurityException e) {
+            throw AdminCommandFailed.invalid("ERROR: cannot read the certificates in " + file + ": " + e);
+        }
+    }
+
+    private static void remove(AdminInvocation session) {
+        ReplicationTarget target = find(session);
+        List<String> users = BucketReplicationCommands.replicatedBuckets(session).stream()
+                .filter(bucket -> requireNonNull(ReplicationConfiguration.of(bucket))
+                        .target()
+                        .equals(target.name()))
+                .map(Bucket::qualifiedName)
+                .toList();
+        if (!users.isEmpty() && !session.isForced()) {
+            throw new AdminCommandFailed(
+                    Errno.EBUSY,
+                    "ERROR: " + users.size() + " bucket(s) use the target, such as " + users.getFirst()
+                            + "; run bucket replication disable for them, or add --yes-i-really-mean-it");
+        }
+        replace(session, target.name(), target, null);
+    }
+
+    private static void replace(
+            AdminInvocation session,
+            String name,
+            @Nullable ReplicationTarget before,
+            @Nullable ReplicationTarget after) {
+        if (!AdminInvocation.await(ReplicationTarget.replace(session.gateway().settings(), name, before, after))) {
+            throw new AdminCommandFailed(Errno.EAGAIN, "ERROR: another command has just changed the target; try again");
+        }
+    }
+
+    private static void write(Formatter out, ReplicationTarget target) {
+        out.put("name", target.name())
+                .put("url", target.url())
+                .put("region", target.region())
+                .put("access_key", target.accessKey())
+                .array("owners", () -> target.owners().forEach(owner -> out.put("owner", owner)))
+                .put("has_ca_file", !target.authorities().isEmpty())
+                .put("delete_versions", target.deletesVersions())
+                .put("allow_plaintext", target.allowsPlaintext());
+    }
+}
