@@ -42,6 +42,9 @@ wrappingKey:
   # The names of the keys in that Secret, or "none". The first encrypts, and all decrypt.
   keys: [wrapping-key]
 
+# The policies, users and buckets of docs/operate/provisioning.md. A secret is {secretKeyRef: {name: NAME, key: KEY}}.
+provisioning: {}
+
 # Further options of ceph.conf, by section, such as {global: {osd_max_backfills: 2}}.
 config: {}
 

@@ -3,10 +3,15 @@
 {{- $name := include "spirula.fullname" . -}}
 {{- $selector := include "spirula.selectorLabels" . | fromYaml -}}
 {{- $disks := until (int .Values.disks.count) -}}
+{{- $provisioning := include "spirula.provisioning" . | fromJson -}}
 metadata:
   labels: {{- merge (deepCopy $selector) (.Values.podLabels | default dict) | toYaml | nindent 4 }}
   annotations:
     checksum/config: {{ include "spirula.cephConf" . | sha256sum }}
+    {{- /* Unlike a ConfigMap, an annotation reaches only the pods that an upgrade has replaced. */}}
+    {{- with $provisioning.text }}
+    spirula/provisioning: {{ toJson . }}
+    {{- end }}
     {{- with .Values.podAnnotations }}{{ toYaml . | nindent 4 }}{{ end }}
 spec:
   {{- include "spirula.podDefaults" . | nindent 2 }}
@@ -41,6 +46,9 @@ spec:
         - --node=$(NODE_NAME)
         - --layout=$(LAYOUT)
         - --if-empty={{ .Values.ifEmpty }}
+        {{- if $provisioning.text }}
+        - --provision=/etc/spirula/provisioning/s3.yaml
+        {{- end }}
         {{- if .Values.tls.existingSecret }}
         - --rgw-frontends
         - ssl_port=7480 ssl_certificate=/etc/spirula/tls/tls.crt ssl_private_key=/etc/spirula/tls/tls.key
@@ -110,6 +118,9 @@ spec:
         {{- if .Values.wrappingKey.existingSecret }}
         - {name: wrapping-key, mountPath: /etc/spirula/wrapping-key, readOnly: true}
         {{- end }}
+        {{- if $provisioning.text }}
+        - {name: provisioning, mountPath: /etc/spirula/provisioning, readOnly: true}
+        {{- end }}
         {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 8 }}{{ end }}
   volumes:
     - {name: tmp, emptyDir: {}}
@@ -120,6 +131,22 @@ spec:
     {{- end }}
     {{- with .Values.wrappingKey.existingSecret }}
     - {name: wrapping-key, secret: {secretName: {{ quote . }}, defaultMode: 288}}
+    {{- end }}
+    {{- if $provisioning.text }}
+    - name: provisioning
+      projected:
+        defaultMode: 288
+        sources:
+          - downwardAPI:
+              items: [{path: s3.yaml, fieldRef: {fieldPath: "metadata.annotations['spirula/provisioning']"}}]
+          {{- range $secret, $keys := $provisioning.secrets }}
+          - secret:
+              name: {{ quote $secret }}
+              items:
+                {{- range $keys }}
+                - {key: {{ quote . }}, path: {{ printf "secrets/%s/%s" $secret . | quote }}}
+                {{- end }}
+          {{- end }}
     {{- end }}
     {{- with .Values.extraVolumes }}{{ toYaml . | nindent 4 }}{{ end }}
 {{- end }}

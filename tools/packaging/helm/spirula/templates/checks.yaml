@@ -125,6 +125,27 @@
     {{- end -}}
   {{- end -}}
 {{- end -}}
+{{- $provisioning := include "spirula.provisioning" . | fromJson -}}
+{{- range $secret, $keys := $provisioning.secrets -}}
+  {{- if and $.Chart.IsRoot (dig "status" "readyReplicas" 0 $set) -}}
+    {{- $data := (lookup "v1" "Secret" $namespace $secret).data | default dict -}}
+    {{- range $keys -}}
+      {{- if not (get $data .) -}}
+        {{- fail (printf "provisioning: the namespace %s has no Secret %s with the key %s" $namespace $secret .) -}}
+      {{- end -}}
+    {{- end -}}
+  {{- end -}}
+{{- end -}}
+{{- if gt (len $provisioning.text) 200000 -}}
+  {{- fail "provisioning has more than the 200000 bytes that fit into an annotation: use 'radosgw-admin provision'" -}}
+{{- end -}}
+{{- range $section, $options := .Values.config -}}
+  {{- range $option, $_ := $options -}}
+    {{- if and $provisioning.text (regexMatch "^rgw.provision.file$" $option) -}}
+      {{- fail (printf "config.%s.%s is also set by the values under provisioning" $section $option) -}}
+    {{- end -}}
+  {{- end -}}
+{{- end -}}
 
 {{- /*
 A rolling update starts with the highest pod, even if a lower one is down. That is refused if it pauses a cluster that

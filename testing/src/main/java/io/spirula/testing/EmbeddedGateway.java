@@ -3,6 +3,7 @@ package io.spirula.testing;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.spirula.common.admin.http.ServerCertificate;
+import io.spirula.common.config.ConfigException;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.rgw.crypt.ConfiguredKmsKeys;
@@ -17,6 +18,8 @@ import io.spirula.rgw.http.TlsCertificate;
 import io.spirula.rgw.iam.IdentityPolicies;
 import io.spirula.rgw.lifecycle.LifecycleWorker;
 import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.provision.Declared;
+import io.spirula.rgw.provision.DeclaredUser;
 import io.spirula.rgw.s3.RequestTargetParser;
 import io.spirula.rgw.s3.bucket.CreateBucket;
 import io.spirula.rgw.store.MemoryStore;
@@ -88,7 +91,7 @@ public final class EmbeddedGateway implements AutoCloseable {
 
     private EmbeddedGateway(NettyReactor reactor, Builder given) throws IOException {
         this.reactor = reactor;
-        keys = Map.copyOf(given.keys);
+        keys = given.allKeys();
         GatewaySettings settings = GatewaySettings.local(given.encryption());
         interceptor = new S3Interceptor(reactor, new RequestTargetParser(settings.domains(), settings.websites()));
         certificate = given.tls
@@ -101,8 +104,8 @@ public final class EmbeddedGateway implements AutoCloseable {
         gateway = await(() -> GatewayServer.open(List.of(new GatewayReactor(reactor, store)), settings, clock));
         try {
             gateway.objects().nameRegion(given.region);
-            S3Provisioning provisioning = new S3Provisioning(gateway.objects(), given.hasAccount);
-            await(() -> provisioning.owner(key(S3Provisioning.OWNER)));
+            S3Provisioning provisioning = new S3Provisioning(gateway.objects(), given.hasAccount, given.file);
+            await(() -> provisioning.owner(key(S3Provisioning.OWNER), reactor));
             for (Function<S3Provisioning, CompletableFuture<?>> step : given.steps.values()) {
                 await(() -> step.apply(provisioning));
             }
@@ -265,8 +268,9 @@ public final class EmbeddedGateway implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted", e);
         } catch (ExecutionException | TimeoutException e) {
-            throw e.getCause() instanceof IllegalArgumentException refusal
-                    ? new IllegalArgumentException(refusal.getMessage(), refusal)
+            Throwable cause = e.getCause();
+            throw cause instanceof IllegalArgumentException || cause instanceof ConfigException
+                    ? new IllegalArgumentException(cause.getMessage(), cause)
                     : new IllegalStateException("the gateway has failed: " + e, e);
         }
     }
@@ -281,6 +285,7 @@ public final class EmbeddedGateway implements AutoCloseable {
         private int port;
         private boolean tls;
         private boolean hasAccount;
+        private @Nullable List<Declared> file;
 
         private Builder() {}
 
@@ -357,6 +362,48 @@ public final class EmbeddedGateway implements AutoCloseable {
         }
 
         /**
+         * Sets the buckets, users and policies of a provisioning file. The first user is then the root {@code admin} of
+         * a standalone gateway, and {@link EmbeddedGateway#endpoint(String)} has the first key of each declared user. A
+         * secret whose variable or file is missing gets a value, so a test can use the file of production. The gateway
+         * cannot also have a {@link #user} or a {@link #role}, because those belong to an IAM account.
+         *
+         * @param text YAML or JSON, as docs/operate/provisioning.md describes it
+         * @return this builder
+         */
+        public Builder provisioning(String text) {
+            return provisioning("provisioning", text);
+        }
+
+        /**
+         * Sets a provisioning file like {@link #provisioning(String)}, from the thread's context class loader.
+         *
+         * @param path the path from the root of the class path, such as {@code s3.yaml}
+         * @return this builder
+         */
+        public Builder provisioningResource(String path) {
+            return provisioning(path, S3Provisioning.resource(path));
+        }
+
+        private Builder provisioning(String source, String text) {
+            require(file == null, "there is a provisioning file already");
+            file = S3Provisioning.parse(source, text);
+            return this;
+        }
+
+        private Map<String, User.AccessKey> allKeys() {
+            require(file == null || !hasAccount, "a provisioning file excludes further users and roles");
+            Map<String, User.AccessKey> all = new HashMap<>(keys);
+            for (Declared declared : Objects.requireNonNullElse(file, List.<Declared>of())) {
+                if (declared instanceof DeclaredUser user && !user.keys().isEmpty()) {
+                    require(
+                            all.put(user.id(), user.keys().getFirst().key()) == null,
+                            "the first user has the name test");
+                }
+            }
+            return Map.copyOf(all);
+        }
+
+        /**
          * Adds a key for SSE-KMS. A gateway without any accepts every key id.
          *
          * @param id the id, alias or ARN, exactly as requests will name it
@@ -405,7 +452,8 @@ public final class EmbeddedGateway implements AutoCloseable {
          * {@return a running gateway, which the caller closes}
          *
          * @throws UncheckedIOException if the port is in use
-         * @throws IllegalArgumentException if two users have the same access key
+         * @throws IllegalArgumentException if two users have the same access key, or the provisioning file has a
+         *     mistake
          */
         public EmbeddedGateway start() {
             NettyReactor reactor = NettyReactor.start("s3-gateway");

@@ -45,6 +45,12 @@ public @interface S3Gateway {
     /** {@return roles that all users may assume through STS} */
     Role[] roles() default {};
 
+    /** {@return the text of a provisioning file, as for {@link EmbeddedGateway.Builder#provisioning(String)}} */
+    String provisioning() default "";
+
+    /** {@return the path of a provisioning file from the root of the class path, in place of {@link #provisioning}} */
+    String provisioningResource() default "";
+
     /** {@return the only key ids that SSE-KMS accepts; none to accept all} */
     String[] kmsKeys() default {};
 

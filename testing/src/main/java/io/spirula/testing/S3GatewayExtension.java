@@ -81,6 +81,12 @@ public final class S3GatewayExtension
                     user.secretKey().isEmpty() ? user.name() + "-secret-key" : user.secretKey(),
                     user.policy());
         }
+        if (!wanted.provisioning().isEmpty()) {
+            builder.provisioning(wanted.provisioning());
+        }
+        if (!wanted.provisioningResource().isEmpty()) {
+            builder.provisioningResource(wanted.provisioningResource());
+        }
         return new Running(builder.start());
     }
 }

@@ -1,7 +1,12 @@
 package io.spirula.testing;
 
+import io.spirula.common.config.ConfigException;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Reactor;
+import io.spirula.rgw.admin.UserAdmin;
 import io.spirula.rgw.admin.UserCaps;
+import io.spirula.rgw.daemon.LocalSecrets;
+import io.spirula.rgw.daemon.StartupProvisioning;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
@@ -12,18 +17,31 @@ import io.spirula.rgw.iam.IdentityPolicies;
 import io.spirula.rgw.iam.Role;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.operation.DefaultOwnership;
 import io.spirula.rgw.policy.PolicyDocument;
+import io.spirula.rgw.provision.Declared;
+import io.spirula.rgw.provision.ProvisionFile;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the users, roles and buckets with which an {@link EmbeddedGateway} starts. Used on its reactor.
  *
  * @param hasAccount whether all belong to an IAM account, so that policies work as at Amazon
+ * @param file the declarations of a provisioning file, or null
  */
-record S3Provisioning(GatewayStorageLayer gateway, boolean hasAccount) {
+record S3Provisioning(
+        GatewayStorageLayer gateway,
+        boolean hasAccount,
+        @Nullable List<Declared> file) {
     /** The first user, who owns the buckets. */
     static final String OWNER = "test";
 
@@ -33,7 +51,10 @@ record S3Provisioning(GatewayStorageLayer gateway, boolean hasAccount) {
 
     private static final int MAX_SESSION_SECONDS = 43_200;
 
-    CompletableFuture<?> owner(User.AccessKey key) {
+    CompletableFuture<?> owner(User.AccessKey key, Reactor reactor) {
+        if (file != null) {
+            return new StartupProvisioning(gateway, reactor, UserAdmin.UserDefaults.NONE, file).applyWithRoot(key);
+        }
         User owner = UserCaps.withAll(new User(OWNER, "Test").withKey(key));
         return hasAccount
                 ? new AccountRegistry(gateway)
@@ -78,17 +99,46 @@ record S3Provisioning(GatewayStorageLayer gateway, boolean hasAccount) {
     }
 
     CompletableFuture<?> bucket(String name, Versioning versioning) {
-        return gateway.buckets()
-                .create(new Bucket(
-                        "",
-                        name,
-                        "",
-                        hasAccount ? EmbeddedGateway.ACCOUNT : OWNER,
-                        Instant.EPOCH,
-                        versioning,
-                        false,
-                        Bytes.EMPTY,
-                        Map.of()));
+        String owner = hasAccount ? EmbeddedGateway.ACCOUNT : file == null ? OWNER : User.FIRST;
+        Bucket draft = new Bucket("", name, "", owner, Instant.EPOCH, versioning, false, Bytes.EMPTY, Map.of());
+        return DefaultOwnership.ofNewBuckets(gateway)
+                .thenCompose(chosen -> gateway.buckets()
+                        .create(chosen.orElse(DefaultOwnership.UPLOADER).storedIn(draft)))
+                .thenAccept(created -> {
+                    if (created == null) {
+                        throw new IllegalArgumentException("the provisioning file has a bucket " + name + " already");
+                    }
+                });
+    }
+
+    /** Returns the text of a resource. */
+    static String resource(String path) {
+        ClassLoader loader = Objects.requireNonNullElse(
+                Thread.currentThread().getContextClassLoader(), ClassLoader.getSystemClassLoader());
+        try (InputStream in = loader.getResourceAsStream(path.replaceFirst("^/", ""))) {
+            if (in == null) {
+                throw new IllegalArgumentException("the class path has no resource " + path);
+            }
+            return LocalSecrets.text(path, in, ProvisionFile.BYTES_MAX);
+        } catch (IOException | ConfigException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    /** Parses a provisioning file. A missing secret gets a value that is also a valid access key. */
+    static List<Declared> parse(String source, String text) {
+        LocalSecrets local = new LocalSecrets(System.getenv(), Path.of(""));
+        try {
+            return ProvisionFile.parse(source, text, (kind, name) -> {
+                try {
+                    return local.read(kind, name);
+                } catch (ConfigException missing) {
+                    return "value-of-" + name.replaceAll("[^\\w.-]", "-");
+                }
+            });
+        } catch (ConfigException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
     }
 
     /** Parses an identity policy. An empty text stands for none. */

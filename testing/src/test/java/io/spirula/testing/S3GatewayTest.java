@@ -1,6 +1,7 @@
 package io.spirula.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -18,6 +19,31 @@ class S3GatewayTest {
                     HttpRequest.newBuilder(s3.uri().resolve("/missing")).build(), HttpResponse.BodyHandlers.ofString());
             assertThat(response.body()).contains("<Code>NoSuchBucket</Code>");
         }
+    }
+
+    @Test
+    @S3Gateway(provisioningResource = "provisioning.yaml")
+    void aResourceProvisionsTheGateway(EmbeddedGateway gateway) {
+        assertThat(gateway.endpoint("app").secretKey()).isEqualTo("from-the-resource");
+    }
+
+    @Test
+    @S3Gateway(provisioning = "users: {app: {keys: [{access_key: a, secret_key: from-the-text}]}}")
+    void aTextProvisionsTheGateway(EmbeddedGateway gateway) {
+        assertThat(gateway.endpoint("app").secretKey()).isEqualTo("from-the-text");
+    }
+
+    @Test
+    void aMistakeInTheProvisioningIsAnIllegalArgument() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> EmbeddedGateway.builder().provisioningResource("missing.yaml"))
+                .withMessageContaining("no resource missing.yaml");
+        assertThatIllegalArgumentException()
+                .isThrownBy(EmbeddedGateway.builder().provisioning("buckets:\n  abc: {owner: nobody}")::start)
+                .withMessageStartingWith("provisioning:2: ");
+        assertThatIllegalArgumentException()
+                .isThrownBy(EmbeddedGateway.builder().provisioning("").role("job", "")::start)
+                .withMessageContaining("excludes");
     }
 
     @Nested

@@ -6,6 +6,7 @@ import io.spirula.rgw.gateway.BucketRegistry;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.Versioning;
+import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.DefaultOwnership;
 import io.spirula.rgw.s3.bucket.CreateBucket;
 import java.time.Instant;
@@ -29,10 +30,11 @@ record DeclaredBucket(
         String fingerprint)
         implements Declared {
     DeclaredBucket {
-        origin.check(() -> {
+        try {
             CreateBucket.checkName(name);
-            return name;
-        });
+        } catch (S3Exception e) {
+            throw origin.mistake("'" + name + "' is invalid. " + e.getMessage());
+        }
     }
 
     @Override
@@ -51,6 +53,9 @@ record DeclaredBucket(
         return buckets.find("", name).thenCompose(stored -> {
             if (stored == null) {
                 report.change("create for the user " + owner);
+                if (name.equals("admin")) {
+                    report.note("the path /admin belongs to the Admin API, unless rgw_admin_entry names another");
+                }
                 return draft(context)
                         .thenCompose(draft -> withSettings(draft, context, report))
                         .thenApply(after -> () -> buckets.create(after).thenApply(Objects::nonNull));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.config.ConfigException;
+import io.spirula.it.support.Tier;
 import io.spirula.rgw.daemon.LocalSecrets;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,7 +39,7 @@ class ProvisionFileTest {
             buckets:;  abc:;    versionning: enabled        | f:3: unknown key 'versionning' in abc
             buckets:;  abc:;  def:;  abc:                   | f:4: this key repeats that of line 2
             buckets:;  - abc                                | f:1: buckets must be a mapping
-            buckets:;  My_Bucket:                           | f:2: A bucket's name has
+            buckets:;  My_Bucket:                           | f:2: 'My_Bucket' is invalid
             buckets:;  abc:;    versioning: yes             | f:3: versioning must be enabled or suspended
             buckets:;  abc:;    owner:                      | f:3: owner needs a value
             buckets:;  abc:;    anonymous: true             | f:3: anonymous access is one of
@@ -138,6 +140,13 @@ class ProvisionFileTest {
                 .hasSize(1);
     }
 
+    /** A list of variables in a Compose file keeps the quotes around a value. */
+    @Test
+    void aWrongDefaultBucketIsQuoted() {
+        assertThatThrownBy(() -> ProvisionFile.withDefaultBuckets(List.of(), "\"minio:public,test:public\""))
+                .hasMessageStartingWith("MINIO_DEFAULT_BUCKETS: '\"minio' is invalid");
+    }
+
     @Test
     void aliasesAndNestingAreLimited() {
         String doubling = IntStream.range(1, 30)
@@ -152,6 +161,7 @@ class ProvisionFileTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void aDamagedFileGivesAMistakeOrDeclarations() {
         String file = """
                 policies: {p: {Statement: [{Effect: Allow, Action: "s3:*", Resource: "*"}]}}

@@ -331,6 +331,41 @@ class ProvisionerTest {
         assertThat(apply(declared)).isEmpty();
     }
 
+    /** The provisioning job of Bitnami's chart failed at its second run (bitnami/charts, 8928). */
+    @Test
+    void aBuiltInPolicyIsAttachedOnce() {
+        String file = """
+                users:
+                  testuser: {keys: [{access_key: testuser, secret_key: testpass}], policies: [readwrite, readwrite]}
+                buckets: {data: }""";
+        s3.secrets.put("testuser", "testpass");
+
+        assertThat(apply(file)).containsOnlyOnce("user testuser: attach the policy readwrite");
+        assertThat(apply(file)).isEmpty();
+        assertThat(status("testuser", "PUT", "/data/a")).isEqualTo(200);
+    }
+
+    /** The script of MinIO's chart broke keys with the shell's special characters (minio/minio, 15243). */
+    @Test
+    void keysMayHaveSpecialCharacters() {
+        String access = "a@b+c=d$e'f\\g*(h)&;";
+        secret = " $x `y` \"z\" \\n: #\u00e4/";
+        s3.secrets.put(access, secret);
+
+        apply("users: {u: {keys: [{access_key: '" + access.replace("'", "''") + "', secret_key: {env: S}}]}}");
+
+        assertThat(status(access, "PUT", "/own")).isEqualTo(200);
+    }
+
+    /** MinIO's reserved bucket name stopped Bitnami's image (bitnami/bitnami-docker-minio, 16). */
+    @Test
+    void aBucketWithAReservedPathWorksOrGetsANote() {
+        List<String> lines = apply(ProvisionFile.withDefaultBuckets(List.of(), "minio:public,admin"));
+
+        assertThat(status("", "PUT", "/minio/a")).isEqualTo(200);
+        assertThat(lines).anyMatch(line -> line.startsWith("bucket admin: note: the path /admin"));
+    }
+
     @Test
     void gatewaysThatApplyAtOnceReachTheSameState() {
         for (int seed = 0; seed < 10; seed++) {

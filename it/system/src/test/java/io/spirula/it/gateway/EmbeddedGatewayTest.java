@@ -98,6 +98,31 @@ class EmbeddedGatewayTest {
     }
 
     @Test
+    void aProvisioningFileWorksAsInAStandaloneGateway() {
+        try (EmbeddedGateway own =
+                EmbeddedGateway.builder().bucket("plain").provisioning("""
+                users:
+                  app: {keys: [{access_key: app, secret_key: {env: A_VARIABLE_OF_PRODUCTION}}]}
+                buckets:
+                  logs:
+                    owner: app
+                    lifecycle: [{ID: old, Status: Enabled, Filter: {}, Expiration: {Days: 1}}]
+                """).start()) {
+            URI uri = own.endpoint().uri();
+            S3Client app =
+                    client(keys(own.endpoint("app"))).endpointOverride(uri).build();
+            S3Client root = client(keys(own.endpoint())).endpointOverride(uri).build();
+            put(app, "logs");
+            put(root, "plain");
+
+            assertThat(get(root, "logs")).isEqualTo(TEXT);
+            assertThatThrownBy(() -> get(app, "plain")).hasMessageContaining("403");
+            own.advanceClock(Duration.ofDays(3));
+            assertThatThrownBy(() -> get(app, "logs")).hasMessageContaining("404");
+        }
+    }
+
+    @Test
     void aConditionThatFailsCausesStatus500AndClosingEndsItsThread() throws Exception {
         CompletableFuture<Thread> thread = new CompletableFuture<>();
         try (EmbeddedGateway own = EmbeddedGateway.inMemory()) {

@@ -67,6 +67,11 @@ class ChartLookupTest {
     void noPodIsStoppedForATemplateThatCannotRun() {
         install(1, "");
         assertThat(chart.refusal("tls.existingSecret=typo")).contains("tls.existingSecret", "has no Secret typo");
+        String key = """
+                provisioning.users.a.keys=[{"access_key":"a","secret_key":{"secretKeyRef":{"name":"%s","key":"%s"}}}]""";
+        assertThat(chart.refusal(key.formatted("typo", "secret-key"))).contains("no Secret typo");
+        assertThat(chart.refusal(key.formatted("spirula", "typo"))).contains("with the key typo");
+        chart.template(key.formatted("spirula", "secret-key")).ok();
         assertThat(chart.refusal("resources.requests.memory=2Gi")).contains("must not exceed");
     }
 

@@ -6,12 +6,18 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.spirula.common.config.CephConf;
+import io.spirula.common.config.Config;
 import io.spirula.host.daemon.HostMemory;
 import io.spirula.host.plan.Layout;
 import io.spirula.it.support.Tier;
+import io.spirula.rgw.daemon.StartupProvisioning;
+import io.spirula.rgw.provision.Declared;
+import io.spirula.rgw.provision.DeclaredPolicy;
+import io.spirula.rgw.provision.DeclaredUser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -50,6 +56,7 @@ class ChartTest {
         wrappingKey.existingSecret=b            | "name":"wrapping-key","secret":{"secretName":"b"
         wrappingKey.keys={none,b}               | none,file:/etc/spirula/wrapping-key/b
         config.osd.osd_max_backfills=2          | [osd]\\nosd_max_backfills = 2
+        provisioning.buckets.abc={}             | --provision=/etc/spirula/provisioning/s3.yaml
         tls.existingSecret=c                    | ssl_port=7480
         service.type=NodePort                   | "type":"NodePort"
         service.port=80                         | "name":"s3","port":80
@@ -172,6 +179,9 @@ class ChartTest {
         metrics.serviceMonitor.labels.a=b                  | needs metrics.serviceMonitor.enabled
         wrappingKey.keys={a}                               | needs wrappingKey.existingSecret
         podLabels={"app.kubernetes.io/name":"a"}           | selects the pods
+        provisioning.buckets.abc.versionning=enabled       | versionning
+        provisioning.users.a.keys=[{"access_key":"a","secret_key":"inline"}] | secret_key
+        provisioning.buckets.abc={} config.global.rgw-provision-file=a | is also set by
         metrics.enabled=true config.osd.exporter-addr=a    | is also set by
         """)
     void aWrongValueIsRefusedWithOneLine(String values, String reason) {
@@ -253,6 +263,56 @@ class ChartTest {
                 .asText();
         assertThat(CephConf.load(Files.writeString(temp.resolve("conf"), text)).section("client.rgw"))
                 .isEqualTo(Map.of("a", "10000000", "b", "x#y;z\\w", "c", "false", "d", "0.5"));
+    }
+
+    /** Fills the volume as the kubelet does, and reads it as the server does. */
+    @Test
+    void theProvisioningFileFindsItsSecrets(@TempDir Path temp) throws IOException {
+        Path values = Files.writeString(temp.resolve("values.yaml"), """
+                provisioning:
+                  policies:
+                    p:
+                      Version: 2012-10-17
+                      Statement: {Effect: Allow, Action: "s3:*", Resource: "arn:aws:s3:::a/${aws:username}/{{ <b> }}"}
+                  users:
+                    "007":
+                      quota: {max_size: 1000000000000, max_objects: 10000000}
+                      keys:
+                        - access_key: {secretKeyRef: {name: "123", key: id}}
+                          secret_key: &secret {secretKeyRef: {name: "123", key: "true"}}
+                        - {access_key: "0123", secret_key: *secret}
+                    nobody: {}
+                  buckets: {abc: {}}
+                """);
+        JsonNode pod = Objects.requireNonNull(
+                        new Chart("spirula", "--values=" + values).render("").get("StatefulSet/spirula"))
+                .at("/spec/template");
+        JsonNode sources = pod.at("/spec/volumes").findValue("projected").get("sources");
+        for (JsonNode item : sources.at("/1/secret/items")) {
+            Path file = temp.resolve(item.get("path").textValue());
+            Files.createDirectories(file.getParent());
+            String content = sources.at("/1/secret/name").textValue() + "-has-"
+                    + item.get("key").textValue();
+            Files.writeString(file, content, StandardOpenOption.CREATE_NEW);
+        }
+        JsonNode item = sources.at("/0/downwardAPI/items/0");
+        String annotation = item.at("/fieldRef/fieldPath").asText().replaceAll(".*\\['|']", "");
+        Path file = Files.writeString(
+                temp.resolve(item.get("path").asText()),
+                pod.at("/metadata/annotations").get(annotation).asText());
+
+        List<Declared> declared = StartupProvisioning.read(
+                Config.defaults().with(Map.of("rgw_provision_file", file.toString())), Map.of(), true);
+
+        assertThat(declared)
+                .map(Declared::subject)
+                .containsExactly("policy p", "user 007", "user nobody", "bucket abc");
+        assertThat(((DeclaredPolicy) declared.getFirst()).document()).contains("${aws:username}/{{ <b> }}");
+        DeclaredUser user = (DeclaredUser) declared.get(1);
+        assertThat(user.keys())
+                .map(each -> each.key().accessKey() + " " + each.key().secretKey())
+                .containsExactly("123-has-id 123-has-true", "0123 123-has-true");
+        assertThat(user.settings().getFirst().description()).endsWith("1000000000000 bytes and 10000000 objects");
     }
 
     @Test

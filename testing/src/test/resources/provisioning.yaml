@@ -1,0 +1,3 @@
+users:
+  app:
+    keys: [{access_key: app, secret_key: from-the-resource}]
