@@ -3,6 +3,7 @@
 # usage: import-sources.sh minio|weed|garage|radosgw PROGRAM DIRECTORY FIRST-OF-9-PORTS
 set -euo pipefail
 kind=$1 program=$2 port=$4
+here=$(dirname "$(readlink -f "$0")")
 cd "$3"
 mkdir data
 trap 'tail -n 5 ./*.log; jobs -p | xargs -r kill -9; wait' EXIT
@@ -22,6 +23,7 @@ await() { until "$@" > await.log 2>&1; do [ $SECONDS -lt 240 ] || exit 1; sleep 
 case $kind in
   minio)
     MINIO_ROOT_USER=$access MINIO_ROOT_PASSWORD=$secret MINIO_UPDATE=off MINIO_BROWSER=off \
+      MINIO_KMS_SECRET_KEY=key:$(head -c 32 /dev/urandom | base64) \
       "$program" server data --address "127.0.0.1:$port" --certs-dir certs &
     ;;
   weed)
@@ -83,3 +85,6 @@ if [ "$kind" = minio ]; then # The object day hides the changed one.
   if import --bucket bkt --prefix day/999; then exit 1; fi
   grep -q 'ERROR.*day/999.*does not list' import.log
 fi
+case $kind in
+  minio | radosgw) /usr/bin/python3 "$here/import-history.py" "$kind" "$old" "$new" "$PWD/s3" ;;
+esac

@@ -53,7 +53,7 @@ final class ImportCommand {
                 owner(session),
                 session.text("prefix"),
                 number(session, "max-concurrent-ios", 16, 64),
-                session.parameters().isOn("only-new"),
+                tagCheck(session),
                 session.parameters().isOn("remove-deleted"),
                 session.isForced());
         try (S3Import run = new S3Import(source, session.site(), options, session.out(), session.err())) {
@@ -67,6 +67,17 @@ final class ImportCommand {
                 throw new AdminCommandFailed(1, "");
             }
         }
+    }
+
+    private static S3Import.TagCheck tagCheck(AdminInvocation session) {
+        boolean isThorough = session.parameters().isOn("check-objects");
+        if (!session.parameters().isOn("only-new")) {
+            return isThorough ? S3Import.TagCheck.EACH_VERSION : S3Import.TagCheck.LISTING;
+        }
+        if (isThorough) {
+            throw AdminCommandFailed.invalid("ERROR: --only-new and --check-objects exclude each other");
+        }
+        return S3Import.TagCheck.NONE;
     }
 
     private static AwsRequestSigner signer(AdminInvocation session) {

@@ -19,6 +19,7 @@ import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.operation.DefaultOwnership;
 import io.spirula.rgw.s3.bucket.CreateBucket;
+import io.spirula.rgw.xml.XmlElement;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -60,6 +61,8 @@ final class BucketImport {
     private Map<String, String> lastOrders = Map.of();
 
     private boolean areRightsChecked;
+    /** Whether a version was here already, and the source was not asked for its tags and locks. */
+    private volatile boolean hasUnreadTags;
 
     /** Creates, locks and configures the bucket, and suspends its lifecycle rules. */
     BucketImport(ImportContext context, ImportReport report, ImportLock lock, String sourceBucket, String name) {
@@ -138,6 +141,9 @@ final class BucketImport {
             copyOverlooked(
                     hasListObjectsV2() ? SourceListing.Method.OBJECTS_V2 : SourceListing.Method.OBJECTS_IN_OTHER_PAGES);
             verification.checkUnlisted(sourceBucket, isVersioned);
+            if (hasUnreadTags && (context.options().tagCheck() == S3Import.TagCheck.NONE || !updateByListing())) {
+                reportUnreadTags();
+            }
             requireLock();
         } catch (RuntimeException e) {
             warnOfSuspendedRules(bucket);
@@ -235,7 +241,7 @@ final class BucketImport {
                             })));
             missing.values().forEach(this::copyKeyOf);
             unvisited.forEach((listed, found) -> attempt(listed, () -> {
-                if (update(listed, found)) {
+                if (updateIfAsked(listed, found)) {
                     report.count(ImportReport.Outcome.UPDATED);
                 }
             }));
@@ -294,12 +300,7 @@ final class BucketImport {
         if (!areRightsChecked) {
             all.stream().filter(version -> !version.deleteMarker()).findFirst().ifPresent(this::checkRights);
         }
-        Map<SourceVersion, ObjectVersion> stored = new HashMap<>();
-        context.await(() -> AsyncLoop.each(
-                all,
-                LOOKUPS,
-                version -> objects.find(Bytes.of(version.key()), version.targetId())
-                        .thenAccept(found -> stored.compute(version, (_, _) -> found))));
+        Map<SourceVersion, ObjectVersion> stored = findStored(all);
         List<List<PlannedVersion>> planned = new ArrayList<>();
         Map<String, String> orders = new HashMap<>();
         for (List<SourceVersion> versions : page) {
@@ -315,6 +316,17 @@ final class BucketImport {
         }
         lastOrders = page.isEmpty() ? lastOrders : orders;
         return planned;
+    }
+
+    /** Returns the versions that have the same keys and ids here. */
+    private Map<SourceVersion, ObjectVersion> findStored(List<SourceVersion> versions) {
+        Map<SourceVersion, ObjectVersion> stored = new HashMap<>();
+        context.await(() -> AsyncLoop.each(
+                versions,
+                LOOKUPS,
+                version -> objects.find(Bytes.of(version.key()), version.targetId())
+                        .thenAccept(found -> stored.compute(version, (_, _) -> found))));
+        return stored;
     }
 
     /** S3 leaves tags and locks out of the answer to a GET, without an error, if the sender may not read them. */
@@ -365,7 +377,7 @@ final class BucketImport {
             report.warning(version, "a client has written it here, and that object is kept");
         } else if (stored != null && version.isCopiedAs(stored)) {
             verification.expect(version);
-            boolean changed = update(version, stored);
+            boolean changed = updateIfAsked(version, stored);
             report.count(changed ? ImportReport.Outcome.UPDATED : ImportReport.Outcome.UNCHANGED);
         } else {
             new VersionCopy(context, report, sourceBucket, bucket, planned).run();
@@ -374,11 +386,77 @@ final class BucketImport {
         }
     }
 
-    /** Follows the source's tags and locks. Returns whether they have changed. */
-    private boolean update(SourceVersion version, ObjectVersion stored) {
-        if (version.deleteMarker() || context.options().onlyNew()) {
+    private boolean updateIfAsked(SourceVersion version, ObjectVersion stored) {
+        if (version.deleteMarker()) {
             return false;
         }
+        if (context.options().tagCheck() != S3Import.TagCheck.EACH_VERSION) {
+            hasUnreadTags = true;
+            return false;
+        }
+        return update(version, stored);
+    }
+
+    /**
+     * Updates the versions for which the source lists other tags or locks. This listing only selects the versions to
+     * ask for, because it contains text of the source's clients. Returns whether it has shown those of all versions.
+     */
+    private boolean updateByListing() {
+        SourceListing described = list(
+                context.options().prefix(),
+                isVersioned ? SourceListing.Method.VERSIONS_WITH_METADATA : SourceListing.Method.OBJECTS_WITH_METADATA);
+        boolean isComplete = true;
+        boolean isOffered = false;
+        while (described.hasNext() && (isComplete || isOffered)) {
+            report.requireRunning();
+            List<SourceVersion> page;
+            try {
+                page = described.next().stream()
+                        .flatMap(List::stream)
+                        .filter(version -> !version.deleteMarker())
+                        .toList();
+            } catch (SourceException e) {
+                if (e.isTemporary()) {
+                    throw e;
+                }
+                if (isOffered) {
+                    report.warning("the listing with tags and locks", String.valueOf(e.getMessage()));
+                }
+                return false;
+            }
+            Map<SourceVersion, ObjectVersion> stored = findStored(page);
+            for (SourceVersion version : page) {
+                XmlElement entry = described.metadata(version);
+                ObjectVersion here = stored.get(version);
+                isOffered |= entry != null;
+                isComplete &= entry != null;
+                if (entry != null
+                        && here != null
+                        && version.isCopiedAs(here)
+                        && !TagsAndLocks.areListedAsImported(entry, here)) {
+                    attempt(version, () -> {
+                        if (update(version, here)) {
+                            report.retractUnchanged();
+                            report.count(ImportReport.Outcome.UPDATED);
+                        }
+                    });
+                }
+            }
+        }
+        return isComplete && isOffered;
+    }
+
+    private void reportUnreadTags() {
+        String advice = " of versions that were here already; --check-objects asks the source for each version";
+        if (bucket.objectLock()) {
+            report.warning("object-lock", "this run cannot notice changed retentions, legal holds and tags" + advice);
+        } else {
+            report.note("this run cannot notice changed tags" + advice);
+        }
+    }
+
+    /** Follows the source's tags and locks. Returns whether they have changed. */
+    private boolean update(SourceVersion version, ObjectVersion stored) {
         SourceServer source = context.source();
         TagsAndLocks wanted =
                 TagsAndLocks.read(source, sourceBucket, version, VersionCopy.peek(source, sourceBucket, version));

@@ -47,6 +47,11 @@ final class ImportReport {
         counts.merge(outcome, 1L, Long::sum);
     }
 
+    /** Takes back the count of a version as unchanged, after a later step has found a change. */
+    void retractUnchanged() {
+        counts.computeIfPresent(Outcome.UNCHANGED, (_, count) -> Math.max(0, count - 1));
+    }
+
     void received(int lengthBytes) {
         bytes.add(lengthBytes);
     }

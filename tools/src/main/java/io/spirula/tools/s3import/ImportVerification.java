@@ -16,8 +16,8 @@ import java.util.stream.IntStream;
 
 /**
  * Compares the listing of an imported bucket with that of its source, in constant memory and whatever their orders.
- * Each key belongs to a slot with a sum of hashes: the source's versions are added, and the imported ones subtracted.
- * Only for the keys of slots that do not come to zero, the source is asked again.
+ * Each version belongs to a slot with a sum of hashes: the source's versions are added, and the imported ones
+ * subtracted. Only for the versions of slots that do not come to zero, the source is asked again.
  */
 final class ImportVerification {
     private static final int SLOTS = 1 << 18;
@@ -28,6 +28,7 @@ final class ImportVerification {
     private final BucketObjects objects;
     private final long[] sums = new long[SLOTS];
     private final int[] counts = new int[SLOTS];
+    /** Has a bit for each key with a version that the source may return without listing it. */
     private final BitSet surplus = new BitSet();
 
     ImportVerification(ImportContext context, ImportReport report, BucketObjects objects) {
@@ -49,13 +50,20 @@ final class ImportVerification {
                 version.etag(),
                 version.deleteMarker() + " " + version.size() + " "
                         + version.modified().toEpochMilli());
-        sums[slot(version)] += sign
+        int slot = slot(version);
+        sums[slot] += sign
                 * ByteBuffer.wrap(ChecksumAlgorithm.MD5.of(Bytes.of(facts)).toArray())
                         .getLong();
-        counts[slot(version)] += sign;
+        counts[slot] += sign;
     }
 
+    /** Spreads the versions of a key, so that one deletion does not cause a request for each of the others. */
     private static int slot(SourceVersion version) {
+        Bytes hash = ChecksumAlgorithm.MD5.of(Bytes.of(version.key() + "\n" + version.targetId()));
+        return Math.floorMod(ByteBuffer.wrap(hash.toArray()).getInt(), SLOTS);
+    }
+
+    private static int slotOfKey(SourceVersion version) {
         return Math.floorMod(version.key().hashCode(), SLOTS);
     }
 
@@ -72,20 +80,24 @@ final class ImportVerification {
             }
         });
         // A slot with a surplus has versions that the source returns but does not list.
-        IntStream.range(0, SLOTS).filter(slot -> counts[slot] < 0).forEach(surplus::set);
+        if (Arrays.stream(counts).anyMatch(count -> count < 0)) {
+            eachImported(isVersioned, version -> {
+                if (counts[slot(version)] < 0) {
+                    surplus.set(slotOfKey(version));
+                }
+            });
+        }
         long differing = IntStream.range(0, SLOTS)
                 .filter(slot -> sums[slot] != 0 && counts[slot] >= 0)
                 .count();
         if (differing > 0) {
-            report.error(
-                    "verification",
-                    "versions of at least " + differing + " keys were deleted or replaced here meanwhile");
+            report.error("verification", "at least " + differing + " versions were deleted or replaced here meanwhile");
         }
     }
 
     /** Returns whether {@link #run} may have found this version here although it was not expected. */
     boolean mayBeUnlisted(SourceVersion version) {
-        return surplus.get(slot(version));
+        return surplus.get(slotOfKey(version));
     }
 
     /** Reports the objects of earlier runs that the source has changed and no longer lists, as MinIO does. */

@@ -23,13 +23,22 @@ public final class S3Import implements AutoCloseable {
             Thread.ofPlatform().name("import").daemon().factory();
     private static final int PROGRESS_SECONDS = 5;
 
+    /** How a run notices that the source has changed the tags or locks of a version that is here already. */
+    public enum TagCheck {
+        /** The run does not look for such changes. */
+        NONE,
+        /** The run asks for a version only if the source's listing shows a change, as MinIO's can. */
+        LISTING,
+        /** The run asks for each version. */
+        EACH_VERSION
+    }
+
     /**
      * The options of an import.
      *
      * @param owner the user or the IAM account that owns the buckets and objects here
      * @param prefix limits the import to the keys that begin with it
      * @param parallel the number of versions that are copied at a time
-     * @param onlyNew whether to leave out the request for the tags and locks of each version that is here already
      * @param removeDeleted whether to delete imported versions that the source no longer has
      * @param allowOtherSource whether a bucket may have been imported from another address before
      */
@@ -37,7 +46,7 @@ public final class S3Import implements AutoCloseable {
             User owner,
             String prefix,
             int parallel,
-            boolean onlyNew,
+            TagCheck tagCheck,
             boolean removeDeleted,
             boolean allowOtherSource) {}
 

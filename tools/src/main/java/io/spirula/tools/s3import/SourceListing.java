@@ -1,5 +1,6 @@
 package io.spirula.tools.s3import;
 
+import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.xml.XmlElement;
@@ -11,11 +12,16 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,22 +33,33 @@ final class SourceListing {
     private static final Comparator<SourceVersion> RECENCY =
             Comparator.comparing(SourceVersion::isLatest).thenComparing(SourceVersion::modified);
 
+    private static final Pattern METADATA = Pattern.compile("(?s)(?<=<UserMetadata>).*?(?=</UserMetadata>)");
+    private static final Pattern LOCK = Pattern.compile("(?i)<(x-amz-object-lock-[a-z-]+)>[^<]*</\\1>");
+
     private final SourceServer server;
     private final String request;
     private final boolean isVersioned;
+    private final boolean hasMetadata;
     /** The query parameters that select the next page; null after the last one. */
     private @Nullable String markers = "";
     /** The keys and ids on the last page. Some servers repeat the marker's version on the next one. */
     private Set<List<String>> previous = Set.of();
 
-    /** The ways to list a bucket. The sizes of their pages have no common divisor, so the pages end at other keys. */
+    private boolean areMarkersApart;
+    /** The entries of the last page that show tags and locks. */
+    private final Map<SourceVersion, XmlElement> described = new HashMap<>();
+
+    /** The ways to list a bucket. Page sizes without a common divisor make the pages end at other keys. */
     enum Method {
         /** ListObjects, which servers without versioning have, too. */
         OBJECTS(""),
         OBJECTS_IN_OTHER_PAGES("max-keys=991&"),
         OBJECTS_V2("list-type=2&max-keys=997&"),
         VERSIONS(""),
-        VERSIONS_IN_OTHER_PAGES("max-keys=991&");
+        VERSIONS_IN_OTHER_PAGES("max-keys=991&"),
+        /** An extension of MinIO, which other servers ignore or refuse. */
+        OBJECTS_WITH_METADATA("list-type=2&metadata=true&"),
+        VERSIONS_WITH_METADATA("metadata=true&");
 
         private final String query;
 
@@ -53,7 +70,10 @@ final class SourceListing {
 
     SourceListing(SourceServer server, String bucket, String prefix, Method method) {
         this.server = server;
-        isVersioned = method == Method.VERSIONS || method == Method.VERSIONS_IN_OTHER_PAGES;
+        isVersioned = method == Method.VERSIONS
+                || method == Method.VERSIONS_IN_OTHER_PAGES
+                || method == Method.VERSIONS_WITH_METADATA;
+        hasMetadata = method == Method.OBJECTS_WITH_METADATA || method == Method.VERSIONS_WITH_METADATA;
         request = "/" + UriEncoding.encode(bucket) + (isVersioned ? "?versions&" : "?") + "encoding-type=url&"
                 + method.query + "prefix=" + UriEncoding.encode(prefix);
     }
@@ -69,22 +89,47 @@ final class SourceListing {
 
     /** Returns the next page: for each of its keys, the versions from the newest on. */
     Collection<List<SourceVersion>> next() {
-        XmlElement page = server.xml(request + markers, isVersioned ? "ListVersionsResult" : "ListBucketResult");
+        String root = isVersioned ? "ListVersionsResult" : "ListBucketResult";
         try {
-            List<SourceVersion> listed = page.children().stream()
-                    .filter(entry ->
-                            List.of("Contents", "Version", "DeleteMarker").contains(entry.name()))
-                    .map(entry -> version(page, entry))
-                    .toList();
+            XmlElement page = hasMetadata
+                    ? XmlElement.parse(withLocksOnly(server.document(request + markers)), root)
+                    : server.xml(request + markers, root);
+            List<SourceVersion> listed = new ArrayList<>();
+            described.clear();
+            for (XmlElement entry : page.children()) {
+                if (List.of("Contents", "Version", "DeleteMarker").contains(entry.name())) {
+                    listed.add(version(page, entry));
+                    // Releases of MinIO without the element Internal may list metadata, but no tags.
+                    if (entry.child("UserMetadata") != null && entry.child("Internal") != null) {
+                        described.put(listed.getLast(), entry);
+                    }
+                }
+            }
             String next = "true".equals(page.value("IsTruncated")) ? markers(page, listed) : null;
             if (next != null && next.equals(markers)) {
                 throw SourceException.permanent("the source's listing does not advance");
             }
+            Collection<List<SourceVersion>> keys = byKey(listed);
             markers = next;
-            return byKey(listed);
+            return keys;
         } catch (S3Exception | DateTimeException | NumberFormatException e) {
             throw SourceException.permanent("the source's listing is malformed: " + e.getMessage());
         }
+    }
+
+    /** Returns the entry of a version on the last page, or null if that entry does not show tags and locks. */
+    @Nullable
+    XmlElement metadata(SourceVersion version) {
+        return described.get(version);
+    }
+
+    /** MinIO makes an element of each header, even if XML does not allow its name. */
+    private static Bytes withLocksOnly(Bytes page) {
+        return Bytes.of(METADATA.matcher(page.utf8())
+                .replaceAll(all -> Matcher.quoteReplacement(LOCK.matcher(all.group())
+                        .results()
+                        .map(MatchResult::group)
+                        .collect(Collectors.joining()))));
     }
 
     private SourceVersion version(XmlElement page, XmlElement entry) {
@@ -137,13 +182,30 @@ final class SourceListing {
         }
         previous = seen;
         keys.values().forEach(SourceListing::placeNullVersion);
-        long changesOfKind = IntStream.range(1, listed.size())
+        int[] changesOfKind = IntStream.range(1, listed.size())
                 .filter(i -> listed.get(i).deleteMarker() != listed.get(i - 1).deleteMarker())
-                .count();
-        if (changesOfKind == 1) { // The server may list all delete markers apart from the other versions.
+                .toArray();
+        if (changesOfKind.length == 1
+                && keys.values().stream()
+                        .anyMatch(versions -> !interleave(versions).equals(versions))
+                && listsMarkersApart(changesOfKind[0], listed.getFirst().deleteMarker())) {
             keys.replaceAll((_, versions) -> interleave(versions));
         }
         return keys.values();
+    }
+
+    /**
+     * Tells a server that lists delete markers apart from one whose times run backwards, such as several gateways with
+     * different clocks. Only the former has both kinds on a page that is as long as the first kind's run.
+     */
+    private boolean listsMarkersApart(int run, boolean isRunOfMarkers) {
+        areMarkersApart = areMarkersApart
+                || server.xml(
+                                        request.replaceFirst("&max-keys=[0-9]+", "") + "&max-keys=" + run + markers,
+                                        "ListVersionsResult")
+                                .child(isRunOfMarkers ? "Version" : "DeleteMarker")
+                        != null;
+        return areMarkersApart;
     }
 
     /** Moves a key's null version before the older ones. SeaweedFS lists it last, even if it is the current one. */

@@ -3,9 +3,11 @@ package io.spirula.tools.s3import;
 import io.spirula.common.aws.Hmac;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.UriEncoding;
+import io.spirula.rgw.operation.XmlResponses;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +59,12 @@ record SourceVersion(
     /** Compares the data alone, because the times in two kinds of listings may differ in their precision. */
     boolean hasData(long otherSize, String otherEtag) {
         return size == otherSize && etag.equals(otherEtag);
+    }
+
+    /** Returns the headers that make a request fail if the version has been replaced since it was listed. */
+    Map<String, String> conditions() {
+        // Other versions cannot change, and SeaweedFS would compare with the current one.
+        return isNull() ? Map.of("if-match", XmlResponses.quoted(etag)) : Map.of();
     }
 
     /** Returns the path and the query of a request for this version. */

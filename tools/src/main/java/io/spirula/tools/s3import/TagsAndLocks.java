@@ -11,8 +11,10 @@ import io.spirula.common.aws.Hmac;
 import io.spirula.common.http.message.Headers;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.EventHoldDuration;
 import io.spirula.rgw.s3.tagging.TagSet;
+import io.spirula.rgw.xml.XmlElement;
 import io.spirula.rgw.xml.XmlWriter;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -38,11 +40,27 @@ record TagsAndLocks(SortedMap<String, String> attributes) {
 
     /** Takes the locks from the headers of a GET, and asks the source for the tags if the headers count any. */
     static TagsAndLocks read(SourceServer source, String bucket, SourceVersion version, Headers headers) {
-        SortedMap<String, String> attributes = new TreeMap<>();
-        if (!headers.get("x-amz-tagging-count", "0").equals("0")) {
-            TagSet tags = TagSet.of(source.xml(version.target(bucket, "tagging"), "Tagging"), TagSet.OBJECT_MAX);
-            attributes.compute(TAGS, (_, _) -> tags.attribute());
+        TagSet tags = headers.get("x-amz-tagging-count", "0").equals("0")
+                ? new TagSet(Collections.emptySortedMap())
+                : TagSet.of(source.xml(version.target(bucket, "tagging"), "Tagging"), TagSet.OBJECT_MAX);
+        return of(tags, headers);
+    }
+
+    /** Returns whether an entry of MinIO's listing with metadata shows what a version had at its last import. */
+    static boolean areListedAsImported(XmlElement entry, ObjectVersion stored) {
+        Headers headers = new Headers();
+        try {
+            entry.path("UserMetadata").children().forEach(each -> headers.add(each.name(), each.text()));
+            return of(TagSet.ofHeader(Headers.encode(entry.path("UserTags").text())), headers)
+                    .areImportedIn(stored);
+        } catch (SourceException | S3Exception e) {
+            return false; // The caller asks for the version itself, and reports what is wrong with that answer.
         }
+    }
+
+    private static TagsAndLocks of(TagSet tags, Headers headers) {
+        SortedMap<String, String> attributes = new TreeMap<>();
+        attributes.compute(TAGS, (_, _) -> tags.attribute());
         if (!headers.get(LOCK + "mode", "").isEmpty()) {
             attributes.put(RETENTION_MODE, choice(headers, "mode", "GOVERNANCE", COMPLIANCE));
             try {

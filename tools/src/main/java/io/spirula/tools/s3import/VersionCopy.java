@@ -19,12 +19,12 @@ import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.UploadedPart;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.s3.object.ObjectHeaders;
 import io.spirula.rgw.s3.object.PutObject;
 import io.spirula.rgw.s3.object.StorageClasses;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.EnumMap;
@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -47,7 +48,6 @@ final class VersionCopy {
     private static final Map<String, String> WITH_CHECKSUMS = Map.of("x-amz-checksum-mode", "ENABLED");
     private static final String ENCRYPTION = "x-amz-server-side-encryption";
     private static final Pattern MULTIPART_ETAG = Pattern.compile(".*-([1-9][0-9]{0,3}|10000)");
-    private static final long RANGE_BYTES = 1L << 30;
 
     private final ImportContext context;
     private final ImportReport report;
@@ -61,6 +61,11 @@ final class VersionCopy {
     private final Map<ChecksumAlgorithm, String> checksums = new EnumMap<>(ChecksumAlgorithm.class);
     /** The ETags of the data of earlier reads, none of which was the source's ETag. */
     private final Set<String> unconfirmed = new HashSet<>();
+
+    // A further read of the data does not ask for these again.
+    private @Nullable TagsAndLocks tagsAndLocks;
+    private @Nullable PartSizes partSizes;
+    private boolean isGuessWrong;
 
     /** The data does not have the source's ETag. Either it was damaged on its way, or that ETag is no MD5. */
     private static final class ReadAgain extends RuntimeException {}
@@ -95,7 +100,7 @@ final class VersionCopy {
                 warnings.forEach(warning -> report.warning(version, warning));
                 return;
             } catch (ReadAgain e) {
-                if (unconfirmed.size() == 3) {
+                if (unconfirmed.size() == (isGuessWrong ? 4 : 3)) {
                     throw SourceException.permanent("three reads have returned different data");
                 }
             }
@@ -119,15 +124,37 @@ final class VersionCopy {
         Matcher multipart = MULTIPART_ETAG.matcher(version.etag());
         if (multipart.matches() && version.size() > 0) {
             try {
-                return copyInParts(Integer.parseInt(multipart.group(1)), true);
+                return copyOriginalParts(Integer.parseInt(multipart.group(1)));
             } catch (PartsUnavailable e) {
+                partSizes = new PartSizes(List.of(), true, false);
                 warnings.add("the source does not tell the sizes of its parts, so it has other parts here");
             }
         }
         return version.size() > GatewayStorageLayer.MAX_PUT_BYTES
-                ? copyInParts(
-                        (int) Math.min(Math.ceilDiv(version.size(), RANGE_BYTES), MultipartUploads.MAX_PARTS), false)
+                ? copyInOneRequest(PartSizes.ranges(version.size()), false)
                 : source.retry(this::copyWhole);
+    }
+
+    /** Sends a request for each part only if the sizes of the parts can be neither found out nor guessed. */
+    private ObjectVersion copyOriginalParts(int count) {
+        PartSizes sizes = partSizes == null ? PartSizes.find(source, sourceBucket, version, count) : partSizes;
+        partSizes = sizes;
+        if (!sizes.bytes().isEmpty() && !isGuessWrong) {
+            try {
+                return copyInOneRequest(sizes.bytes(), true);
+            } catch (ReadAgain e) {
+                isGuessWrong = sizes.isGuess();
+                throw e;
+            }
+        }
+        if (!sizes.hasPartNumbers()) {
+            throw new PartsUnavailable();
+        }
+        Headers headers = source.head(version.target(sourceBucket), WITH_CHECKSUMS);
+        if (tagsAndLocks == null) {
+            tagsAndLocks = TagsAndLocks.read(source, sourceBucket, version, peek(source, sourceBucket, version));
+        }
+        return copyInParts(headers, count, true, (upload, part) -> source.retry(() -> copyPartByNumber(upload, part)));
     }
 
     private ObjectVersion copyWhole() {
@@ -154,31 +181,42 @@ final class VersionCopy {
         }
     }
 
-    /** @param original whether to read the source's own parts, instead of ranges of equal sizes */
-    private ObjectVersion copyInParts(int count, boolean original) {
-        Headers headers = source.head(version.target(sourceBucket), WITH_CHECKSUMS);
-        String tags = "x-amz-tagging-count";
-        NewObjectMetadata draft =
-                describe(headers.set(tags, peek(source, sourceBucket, version).get(tags, "0")));
-        MultipartUploads uploads = objects.uploads();
+    /** @param original whether the sizes are those of the source's own parts */
+    private ObjectVersion copyInOneRequest(List<Long> sizes, boolean original) {
+        try (SourceStream data = new SourceStream(source, sourceBucket, version, WITH_CHECKSUMS)) {
+            return copyInParts(data.headers(), sizes.size(), original, (upload, part) -> {
+                long length = sizes.get(part.number - 1);
+                return data.read(new SourceStream.Range(part.offset, length), in -> store(upload, part, in, length));
+            });
+        }
+    }
 
+    /** A multipart upload here, with the key that encrypts its parts. */
+    private record Upload(MultipartUpload started, @Nullable DataKey dataKey) {}
+
+    /** One of {@code count} parts, which begins at a byte offset. */
+    private record Part(int number, int count, long offset) {}
+
+    private ObjectVersion copyInParts(
+            Headers headers, int count, boolean original, BiFunction<Upload, Part, UploadedPart> copyPart) {
+        NewObjectMetadata draft = describe(headers);
+        MultipartUploads uploads = objects.uploads();
         MultipartUpload upload = context.await(() -> uploads.start(key, draft, bucket.owner()));
         try {
-            return fill(upload, draft.key(), count, original);
+            List<UploadedPart> parts = new ArrayList<>();
+            long offset = 0;
+            while (parts.size() < count) {
+                parts.add(copyPart.apply(new Upload(upload, draft.key()), new Part(parts.size() + 1, count, offset)));
+                offset += parts.getLast().size();
+            }
+            return complete(upload, parts, original);
         } catch (ReadAgain | PartsUnavailable | SourceException e) {
             context.await(() -> uploads.abort(key, upload));
             throw e;
         }
     }
 
-    private ObjectVersion fill(MultipartUpload upload, @Nullable DataKey dataKey, int count, boolean original) {
-        List<UploadedPart> parts = new ArrayList<>();
-        long offset = 0;
-        while (parts.size() < count) {
-            Part part = new Part(parts.size() + 1, count, offset, original);
-            parts.add(source.retry(() -> copyPart(upload, dataKey, part)));
-            offset += parts.getLast().size();
-        }
+    private ObjectVersion complete(MultipartUpload upload, List<UploadedPart> parts, boolean original) {
         confirm(UploadedPart.objectEtag(parts));
         checksums.forEach((algorithm, value) -> {
             ChecksumType type = value.contains("-") ? ChecksumType.COMPOSITE : ChecksumType.FULL_OBJECT;
@@ -199,22 +237,9 @@ final class VersionCopy {
                         _ -> {}));
     }
 
-    /** One of {@code count} parts, which begins at a byte offset. */
-    private record Part(int number, int count, long offset, boolean original) {}
-
-    private UploadedPart copyPart(MultipartUpload upload, @Nullable DataKey dataKey, Part part) {
-        Map<String, String> headers = new TreeMap<>();
-        if (version.isNull()) { // Other versions cannot change, and SeaweedFS would compare with the current one.
-            headers.put("if-match", XmlResponses.quoted(version.etag()));
-        }
-        if (!part.original) {
-            long end = Math.min(version.size(), part.offset + Math.ceilDiv(version.size(), part.count));
-            headers.put("range", "bytes=" + part.offset + "-" + (end - 1));
-        }
-        String target = part.original
-                ? version.target(sourceBucket, "partNumber=" + part.number)
-                : version.target(sourceBucket);
-        try (SourceServer.Answer answer = source.get(target, headers)) {
+    private UploadedPart copyPartByNumber(Upload upload, Part part) {
+        String target = version.target(sourceBucket, "partNumber=" + part.number);
+        try (SourceServer.Answer answer = source.get(target, version.conditions())) {
             long length = answer.number("content-length");
             long end = part.offset + length;
             String range = "bytes " + part.offset + "-" + (end - 1) + "/" + version.size();
@@ -222,18 +247,18 @@ final class VersionCopy {
                     || length > GatewayStorageLayer.MAX_PUT_BYTES
                     || !answer.headers().get("content-range", range).equals(range)
                     || (part.number == part.count ? end != version.size() : end >= version.size())) {
-                throw part.original
-                        ? new PartsUnavailable()
-                        : SourceException.permanent("the source returns another range than it was asked for");
+                throw new PartsUnavailable();
             }
-            SourceBody body = new SourceBody(context, report, answer.body(), length, checksums.keySet());
-            return context.awaitTransfer(() ->
-                    objects.uploads().putPart(key, upload, part.number, length, body, dataKey, _ -> body.checksums()));
+            return store(upload, part, answer.body(), length);
         } catch (SourceException e) {
-            throw part.original && (e.isUnsupported() || e.status() == 400 || e.status() == 416)
-                    ? new PartsUnavailable()
-                    : e;
+            throw e.isUnsupported() || e.status() == 400 || e.status() == 416 ? new PartsUnavailable() : e;
         }
+    }
+
+    private UploadedPart store(Upload upload, Part part, InputStream in, long lengthBytes) {
+        SourceBody body = new SourceBody(context, report, in, lengthBytes, checksums.keySet());
+        return context.awaitTransfer(() -> objects.uploads()
+                .putPart(key, upload.started, part.number, lengthBytes, body, upload.dataKey, _ -> body.checksums()));
     }
 
     /** Returns the headers of a GET for one byte. Some servers do not count the tags in their answer to HEAD. */
@@ -260,7 +285,10 @@ final class VersionCopy {
     /** Converts the source's headers, and notes the checksums among them. Each call draws a new data key. */
     private NewObjectMetadata describe(Headers headers) {
         requireUnchanged(version, headers);
-        Map<String, String> attributes = attributes(TagsAndLocks.read(source, sourceBucket, version, headers));
+        if (tagsAndLocks == null) {
+            tagsAndLocks = TagsAndLocks.read(source, sourceBucket, version, headers);
+        }
+        Map<String, String> attributes = attributes(tagsAndLocks);
         for (ChecksumAlgorithm algorithm : ChecksumAlgorithm.values()) {
             String value = headers.get(algorithm.header());
             if (value != null) {
@@ -271,6 +299,12 @@ final class VersionCopy {
         }
         ServerSideEncryption encryption = encryption(headers.get(ENCRYPTION));
         attributes.putAll(encryption.attributes());
+        // radosgw 16 stores the tags of CreateMultipartUpload in a form that it cannot read.
+        if ("0".equals(headers.get("x-amz-tagging-count"))
+                && MULTIPART_ETAG.matcher(version.etag()).matches()
+                && areTagsUnreadable()) {
+            warnings.add("the source cannot return the tags of its upload, so it has none here");
+        }
         if (headers.has("x-amz-missing-meta")) {
             warnings.add("the source withholds metadata that does not fit into headers");
         }
@@ -287,6 +321,17 @@ final class VersionCopy {
                         ObjectHeaders.of(headers),
                         () -> attributes)
                 .withKey(encryption.key());
+    }
+
+    private boolean areTagsUnreadable() {
+        try {
+            return source.document(version.target(sourceBucket, "tagging")).isEmpty();
+        } catch (SourceException e) {
+            if (e.isTemporary()) {
+                throw e;
+            }
+            return false; // Some servers answer with an error if there are no tags.
+        }
     }
 
     /** Returns the default encryption here, or else SSE-S3 if the source or the zone's gateways encrypt. */

@@ -17,9 +17,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -74,11 +76,15 @@ class ImportCommandTest {
     }
 
     private void putInParts(String path, String... headers) {
+        putInParts(path, List.of(LARGE.repeat(9), "end"), headers);
+    }
+
+    private void putInParts(String path, List<String> data, String... headers) {
         String started = source.ok("POST", path + "?uploads", "", headers).body();
         String upload = path + "?uploadId=" + started.replaceAll("(?s).*<UploadId>|</UploadId>.*", "");
         StringBuilder parts = new StringBuilder("<CompleteMultipartUpload>");
-        for (int number = 1; number <= 2; number++) {
-            Headers part = source.ok("PUT", upload + "&partNumber=" + number, number == 1 ? LARGE.repeat(9) : "end")
+        for (int number = 1; number <= data.size(); number++) {
+            Headers part = source.ok("PUT", upload + "&partNumber=" + number, data.get(number - 1))
                     .headers();
             String crc = part.get("x-amz-checksum-crc32");
             parts.append("<Part><PartNumber>%d</PartNumber><ETag>%s</ETag>%s</Part>"
@@ -106,6 +112,17 @@ class ImportCommandTest {
                     + reply.body().hashCode() + side.get(path + "&tagging"));
         }
         return all;
+    }
+
+    /** Returns the list to which the source adds each request from now on. */
+    private List<String> recordRequests() {
+        List<String> requests = new CopyOnWriteArrayList<>();
+        TestGateway.Quirk before = source.quirk;
+        source.quirk = (request, server) -> {
+            requests.add(request);
+            return before.answer(request, server);
+        };
+        return requests;
     }
 
     private void assertImportsEqually(String counts, String... options) {
@@ -245,9 +262,130 @@ class ImportCommandTest {
         source.put("/bkt/tagged?tagging", tags("new"));
         source.ok("DELETE", "/bkt/deleted?versionId=null", "");
         assertThat(run("--only-new")).contains("2 copied, 0 updated", "'deleted' (version null): the source no longer");
-        assertImportsEqually("0 copied, 1 updated, 3 unchanged, 1 removed", "--remove-deleted");
+        assertImportsEqually("0 copied, 1 updated, 3 unchanged, 1 removed", "--remove-deleted --check-objects");
         assertThat(target.get("/bkt?versioning")).contains("Suspended");
         assertThat(target.admin("bucket stats --bucket=bkt")).contains("\"num_objects\": 3");
+    }
+
+    /** The number of keys is 1 for a single long history, and 0 for a bucket without versions. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 100})
+    void aFurtherRunAsksOnlyForWhatHasChanged(int keys) {
+        if (keys > 0) {
+            versioning("Enabled");
+        }
+        List<String> paths = IntStream.range(0, 100)
+                .mapToObj(i -> "/bkt/" + (keys == 1 ? 0 : i))
+                .toList();
+        List<String> ids = paths.stream()
+                .map(path -> source.put(path, "old", "x-amz-tagging: a=b"))
+                .toList();
+        assertThat(run()).contains("100 copied").doesNotContain("cannot notice");
+        source.time = source.time.plusSeconds(1);
+        source.put("/bkt/0", "new", "x-amz-tagging: a=c");
+        source.ok("DELETE", paths.get(1), "");
+        source.ok("DELETE", paths.get(2) + (keys > 0 ? "?versionId=" + ids.get(2) : ""), "");
+
+        List<String> requests = recordRequests();
+        assertThat(run("--remove-deleted"))
+                .contains("NOTE: bkt: this run cannot notice changed tags", "--check-objects", "; verified\n");
+        assertThat(contents(target)).isEqualTo(contents(source));
+        // One request checks the rights, two copy the new version, and one confirms each permanent deletion.
+        assertThat(requests).filteredOn(request -> request.startsWith("/bkt/")).hasSize(keys > 0 ? 4 : 5);
+        assertThat(requests).hasSizeLessThanOrEqualTo(27);
+    }
+
+    /** Reported in aws/aws-cli issue 3273: a sync misses an object that was replaced with one of the same size. */
+    @Test
+    void aReplacementWithTheSameSizeAndNoLaterTimeIsNoticed() {
+        Stream.of("a", "b").forEach(key -> source.put("/bkt/" + key, "old"));
+        assertImportsEqually("2 copied");
+        source.put("/bkt/a", "new");
+        source.time = source.time.minusSeconds(1);
+        source.put("/bkt/b", "new");
+        assertImportsEqually("2 copied");
+    }
+
+    /** The second row has the format of minio/minio-py issue 1396, whose releases of MinIO may list no tags. */
+    @ParameterizedTest
+    @CsvSource({
+        "'<X-Amz-Meta-A$b>c</X-Amz-Meta-A$b></UserMetadata><Internal/>', true",
+        "'<Items><Key>content-type</Key><Value>a/b</Value></Items></UserMetadata>', false"
+    })
+    void aListingWithMetadataSelectsTheVersionsToAskFor(String metadata, boolean isReliable) {
+        Stream.of("a", "b", "c").forEach(key -> source.put("/bkt/" + key, key, "x-amz-tagging: k=x%20y"));
+        assertImportsEqually("3 copied");
+        source.put("/bkt/c?tagging", tags("new"));
+        alter(
+                "metadata=true",
+                reply -> reply.with(reply.body()
+                        .replace("</Key>", "</Key><UserMetadata>" + metadata + "<UserTags>k=x+y</UserTags>")
+                        .replaceFirst("(<Key>c</Key>.*)x\\+y", "$1new")));
+        assertThat(run("--only-new")).contains("0 updated", "cannot notice");
+        List<String> requests = recordRequests();
+        String said = run();
+        assertThat(said).contains(isReliable ? "1 updated, 2 unchanged" : "0 updated, 3 unchanged");
+        assertThat(said.contains("cannot notice")).isNotEqualTo(isReliable);
+        assertThat(requests).noneMatch(request -> request.startsWith("/bkt/b"));
+        assertThat(target.get("/bkt/c?tagging").contains("new")).isEqualTo(isReliable);
+    }
+
+    /** The columns are the second part's extra bytes, the parameters that the source ignores, and the requests. */
+    @ParameterizedTest
+    @CsvSource({"0, attributes, 3", "0, partNumber=\\d+, 2", "1, attributes, 7", "1, none, 3"})
+    void partsAreReadInOneRequestIfTheirSizesCanBeFound(int extraBytes, String ignored, int expected) {
+        String part = "x".repeat(5 << 20);
+        putInParts("/bkt/a", List.of(part, part + "y".repeat(extraBytes), "end"), "x-amz-checksum-algorithm: CRC32");
+        source.quirk = (request, server) -> server.apply(request.replaceFirst(ignored, ""));
+        List<String> requests = recordRequests();
+        assertThat(run()).contains("1 copied", "; verified\n");
+        assertThat(contents(target)).isEqualTo(contents(source));
+        assertThat(target.get("/bkt/a?partNumber=3")).isEqualTo("end");
+        assertThat(requests)
+                .filteredOn(request -> request.startsWith("/bkt/a") && !request.contains("tagging"))
+                .hasSize(expected);
+    }
+
+    /** Reported in red-hat-storage/ceph-qe-scripts pull request 668. radosgw 16 answers in this way. */
+    @Test
+    void tagsThatTheSourceCannotReturnAreReported() {
+        putInParts("/bkt/a");
+        source.quirk = (request, server) -> {
+            Reply reply = request.startsWith("/bkt/a?tagging") ? Reply.of(200) : server.apply(request);
+            reply.headers().set("x-amz-tagging-count", "0");
+            return reply;
+        };
+        assertThat(run()).contains("'a': the source cannot return the tags", "1 copied");
+    }
+
+    @Test
+    void anEmptyLastPartIsKept() {
+        putInParts("/bkt/a", List.of(LARGE.repeat(9), LARGE.repeat(9), ""));
+        assertThat(run()).contains("1 copied", "; verified\n");
+        assertThat(contents(target)).isEqualTo(contents(source));
+    }
+
+    @Test
+    void aBrokenReadOfPartsContinuesAtThePart() {
+        putInParts("/bkt/a");
+        alter(
+                "/bkt/a",
+                reply -> reply.body().endsWith("9end") ? reply.with(reply.body().replace("end", "e")) : reply);
+        assertImportsEqually("1 copied, 0 updated, 0 unchanged, 0 removed, 0 failed; 5.1 MiB");
+    }
+
+    /** Reported in aws/aws-sdk-cpp issue 1649: the times do not tell the order of versions and delete markers. */
+    @ParameterizedTest
+    @CsvSource({"0, 1000", "0, 2", "-1, 1000", "-1, 2", "-1, 3"})
+    void deleteMarkersKeepTheirPlaceWhateverTheirTimes(int secondsBetween, int pageSize) {
+        versioning("Enabled");
+        for (String method : List.of("PUT", "DELETE", "PUT", "PUT", "DELETE", "DELETE", "PUT", "DELETE")) {
+            source.time = source.time.plusSeconds(secondsBetween);
+            source.ok(method, "/bkt/a", "");
+        }
+        source.quirk = (request, server) ->
+                server.apply(request + (request.contains("versions") ? "&max-keys=" + pageSize : ""));
+        assertImportsEqually("8 copied");
     }
 
     @Test
@@ -266,7 +404,7 @@ class ImportCommandTest {
             target.put("/bkt/racing", "ours");
             return reply;
         });
-        assertThat(run("--remove-deleted"))
+        assertThat(run("--remove-deleted --check-objects"))
                 .contains(
                         "'a': a client has written",
                         "tagging: it was set here",
@@ -285,7 +423,10 @@ class ImportCommandTest {
             reply.headers().remove("x-amz-object-lock-mode");
             return reply;
         });
-        assertThat(run()).contains("can only be extended").endsWith("= 1");
+        assertThat(run())
+                .contains("WARNING: bkt: object-lock: this run cannot notice changed retentions", "--check-objects")
+                .endsWith("= 0");
+        assertThat(run("--check-objects")).contains("can only be extended").endsWith("= 1");
         source.quirk =
                 (request, server) -> server.apply(request.replace("/a?", "/b?").replace("prefix=", "prefix=b"));
         assertThat(run("--remove-deleted")).contains("The version is locked").endsWith("= 1");
@@ -441,6 +582,7 @@ class ImportCommandTest {
                         "--secret=S",
                         "--max-concurrent-ios=0",
                         "--uid=nobody",
+                        "--only-new --check-objects",
                         "--source-bucket=bkt",
                         "--bucket="))
                 .allSatisfy(option -> assertThat(run(option)).matches("ERROR: .*\n= [1-9]\\d*"));

@@ -47,7 +47,7 @@ class ImportLockTest implements Clock {
             gateway,
             reactor,
             Runnable::run,
-            new S3Import.Options(new User("anna", "Anna"), "", 1, false, false, false));
+            new S3Import.Options(new User("anna", "Anna"), "", 1, S3Import.TagCheck.LISTING, false, false));
     private final ImportReport report = newReport();
     private final ImportLock first = new ImportLock(context, report);
     private final ImportLock second = new ImportLock(context, newReport());

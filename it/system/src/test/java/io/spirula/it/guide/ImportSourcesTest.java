@@ -20,7 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Imports several pages of objects from real servers. One key sorts right before a directory that fills more than a
- * page: SeaweedFS 4.18 leaves such a key out of its list of versions.
+ * page: SeaweedFS 4.18 leaves such a key out of its list of versions. MinIO and radosgw also get long histories, and
+ * the requests of a last pass are counted.
  */
 @SystemTest
 @Tag(Tier.Nightly.IMPORTS)
