@@ -3,6 +3,7 @@ package io.spirula.rgw.admin;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
+import io.spirula.rgw.iam.ServiceAccount;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,9 @@ public record SubuserAdmin(GatewayStorageLayer gateway, UserAdmin users) {
             if (!user.settings().containsKey(setting)) {
                 throw AdminError.NO_SUCH_SUBUSER.exception("unable to modify subuser, subuser does not exist");
             }
+            AdminError.INVALID.throwIf(
+                    access != null && ServiceAccount.exists(user, parameters.subuser()),
+                    "unable to modify subuser, an access level would lift the limits of a service account");
             User changed = access == null ? user : user.withSetting(setting, access);
             return key.isWanted() ? key.add(changed) : changed;
         });
@@ -61,11 +65,7 @@ public record SubuserAdmin(GatewayStorageLayer gateway, UserAdmin users) {
                 throw AdminError.NO_SUCH_SUBUSER.exception(
                         "unable to remove subuser, subuser not found: " + parameters.subuser());
             }
-            return user.withSetting(setting, null)
-                    .withSetting(UserSettingNames.SWIFT_KEY + parameters.subuser(), null)
-                    .withKeys(user.keys().stream()
-                            .filter(key -> !key.subuser().equals(parameters.subuser()))
-                            .toList());
+            return ServiceAccount.removedFrom(user, parameters.subuser());
         });
     }
 }

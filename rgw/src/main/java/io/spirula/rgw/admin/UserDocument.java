@@ -6,10 +6,12 @@ import io.spirula.rgw.gateway.StorageUsage;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.iam.AccountRegistry;
+import io.spirula.rgw.iam.ServiceAccount;
 import io.spirula.rgw.policy.OperationMask;
 import io.spirula.rgw.ratelimit.RateLimit;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Writes the JSON or XML output about a user, such as its keys, caps and quotas, in the format of Ceph's radosgw-admin
@@ -70,6 +72,9 @@ public record UserDocument(Formatter out) {
                 subuser -> {
                     out.put("id", user.id() + ":" + subuser.getKey());
                     out.put("permissions", subuser.getValue());
+                    ServiceAccount limits = ServiceAccount.of(user, subuser.getKey());
+                    Optional.ofNullable(limits.policy()).ifPresent(policy -> out.put("policy", policy));
+                    Optional.ofNullable(limits.expiry()).ifPresent(end -> out.put("expiry", end.toString()));
                 });
     }
 

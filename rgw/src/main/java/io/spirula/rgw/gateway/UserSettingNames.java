@@ -27,5 +27,8 @@ public final class UserSettingNames {
     /** Marks an administrator whose ListBuckets has all buckets of its tenant: the root of a standalone gateway. */
     public static final String LISTS_ALL_BUCKETS = "lists-all-buckets";
 
+    /** The name of a user on MinIO. Such a user follows MinIO's access rules, and policies see this name. */
+    public static final String MINIO_NAME = "minio-name";
+
     private UserSettingNames() {}
 }

@@ -106,12 +106,13 @@ public record Caller(
      */
     public void describe(ConditionContext context) {
         if (user != null) {
-            context.add("aws:userid", id).add("sts:authentication", Boolean.toString(temporary()));
+            String name = ownUser() == null ? id : user.settings().getOrDefault(UserSettingNames.MINIO_NAME, id);
+            context.add("aws:userid", name).add("sts:authentication", Boolean.toString(temporary()));
             switch (identity()) {
                 case Identity.User member
                 when member.member() != null ->
                     context.add("aws:username", member.member().name());
-                case Identity.User other -> context.add("aws:username", id);
+                case Identity.User other -> context.add("aws:username", name);
                 default -> {} // Sessions of roles have no user name.
             }
         }

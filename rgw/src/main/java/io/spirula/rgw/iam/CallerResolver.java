@@ -107,7 +107,7 @@ public final class CallerResolver {
         Identity identity = new Identity.RoleSession("", null, "/", CLAIMED_ROLE, user.id());
         IdentityPolicies claimed = new IdentityPolicies(
                 new TreeMap<>(), new TreeSet<>(session.web().policyArns()));
-        return requester(identity, "", List.of(claimed), session, pace)
+        return requester(identity, "", List.of(claimed), limits(session), pace)
                 .thenApply(
                         requester -> new Caller(requester, key, "", user, user, user.id(), session, new TreeMap<>()));
     }
@@ -141,17 +141,19 @@ public final class CallerResolver {
                         account, AccountRegistry.path(user), user.displayName(), AccountRegistry.isRoot(user));
         String id = user.id().substring(user.id().indexOf('$') + 1);
         Identity identity = new Identity.User(user.tenant(), id, member, user.incarnation());
+        // A service account cannot start sessions, so only one of the two has a policy.
+        String ofKey = ServiceAccount.of(user, key.subuser()).policy();
+        List<String> limits = ofKey == null ? limits(session) : List.of(ofKey);
         IamEntityRegistry<IamGroup> all = IamEntityRegistry.groups(gateway).paced(pace);
 
         return all.findAll(IamGroup.of(user))
                 .thenCompose(groups -> {
                     List<IdentityPolicies> own = new ArrayList<>(List.of(IdentityPolicies.of(user)));
                     groups.forEach(group -> own.add(group.policies()));
-                    if (!limits(session).isEmpty()
-                            && user.isAdministrator()) { // Such a session does not bypass policies.
+                    if (!limits.isEmpty() && user.isAdministrator()) { // Such a session does not bypass policies.
                         own.add(IdentityPolicies.NONE.withManaged(ManagedPolicy.AMAZON_S3_FULL_ACCESS.arn(), true));
                     }
-                    return requester(identity, user.tenant(), own, session, pace);
+                    return requester(identity, user.tenant(), own, limits, pace);
                 })
                 .thenCombine(
                         owner(account, user),
@@ -172,7 +174,7 @@ public final class CallerResolver {
                 .thenCompose(own -> own.id().equals(role.account())
                         ? CompletableFuture.completedFuture(own)
                         : owner(role.account(), user));
-        return requester(identity, role.tenant(), List.of(role.policies()), session, pace)
+        return requester(identity, role.tenant(), List.of(role.policies()), limits(session), pace)
                 .thenCombine(
                         ofRole,
                         (requester, owner) ->
@@ -187,11 +189,7 @@ public final class CallerResolver {
 
     /** Loads and parses the policies of an identity and of its session. */
     private CompletableFuture<IdentityWithPolicies> requester(
-            Identity identity,
-            String tenant,
-            List<IdentityPolicies> own,
-            @Nullable StsSession session,
-            UserThrottle pace) {
+            Identity identity, String tenant, List<IdentityPolicies> own, List<String> limits, UserThrottle pace) {
         Set<String> policies = new LinkedHashSet<>();
         for (IdentityPolicies some : own) {
             policies.addAll(some.inline().values());
@@ -200,8 +198,8 @@ public final class CallerResolver {
         String confinement = identity.account() == null ? tenant : null;
         return parse(policies, confinement, pace)
                 .thenCombine(
-                        parse(limits(session), confinement, pace),
-                        (granted, limits) -> new IdentityWithPolicies(identity, granted, limits));
+                        parse(limits, confinement, pace),
+                        (granted, limiting) -> new IdentityWithPolicies(identity, granted, limiting));
     }
 
     /** Parses policies, each of which is a document or the ARN of a managed policy. */

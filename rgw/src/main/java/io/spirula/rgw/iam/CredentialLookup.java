@@ -15,7 +15,11 @@ public record CredentialLookup(GatewayStorageLayer gateway) implements SecretKey
         if (sessionToken == null) {
             return gateway.users().findByKey(accessKey).thenApply(user -> {
                 User.AccessKey key = user == null ? null : user.key(accessKey);
-                return user == null || key == null || !key.active()
+                return user == null
+                                || key == null
+                                || !key.active()
+                                || ServiceAccount.of(user, key.subuser())
+                                        .hasExpired(gateway.clock().now())
                         ? null
                         : new UserSecretKey(user.id(), key.secretKey(), null);
             });

@@ -5,9 +5,10 @@ import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.policy.Arn;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 
 /**
- * A group of users in an IAM account. Its policies apply to all its users.
+ * A group of users in an IAM account or a tenant. Its policies apply to all its users.
  *
  * @param createdMs the time of creation in milliseconds since 1970
  */
@@ -16,7 +17,7 @@ public record IamGroup(String id, String account, String path, String name, long
     private static final String MEMBERSHIP = "group/";
 
     /** The maximum number of IAM groups per user. Each request of a user loads the policies of all its groups. */
-    private static final int MAX_OF_USER = 10;
+    public static final int MAX_OF_USER = 10;
 
     private static final int MAX_POLICY_CHARS = 10 << 10;
 
@@ -31,6 +32,15 @@ public record IamGroup(String id, String account, String path, String name, long
                 member && !hasMember(user) && of(user).size() >= MAX_OF_USER,
                 "A user can be in up to " + MAX_OF_USER + " groups.");
         return user.withSetting(MEMBERSHIP + id, member ? "" : null);
+    }
+
+    /** Returns a copy of a user that has left the groups with some IDs. */
+    public static User withoutMemberships(User user, Predicate<String> ids) {
+        User changed = user;
+        for (String id : of(user)) {
+            changed = ids.test(id) ? changed.withSetting(MEMBERSHIP + id, null) : changed;
+        }
+        return changed;
     }
 
     public boolean hasMember(User user) {

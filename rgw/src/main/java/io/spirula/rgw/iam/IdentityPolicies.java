@@ -22,8 +22,10 @@ public record IdentityPolicies(SortedMap<String, String> inline, SortedSet<Strin
     /** The maximum number of managed policies of a user, a group, a role or a session. */
     public static final int MAX_ATTACHED = 20;
 
+    /** The maximum length of all inline policies of one holder. */
+    public static final int MAX_CHARS = 64 << 10;
+
     private static final String SETTING = "policies";
-    private static final int MAX_CHARS = 64 << 10;
 
     /** Returns the policies of a user. */
     public static IdentityPolicies of(User user) {

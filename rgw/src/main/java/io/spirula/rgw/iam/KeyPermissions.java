@@ -42,17 +42,21 @@ public record KeyPermissions(OperationMask mask, String subuser, String access) 
             default -> action.permission();
         };
         if (needed == null) {
-            return allowsManagement();
+            return allowsManagement() || action == Action.PUBLISH && controlsBuckets() && mask.write();
         }
         return switch (needed) {
             case READ, READ_ACP -> has("read") && mask.read();
             case WRITE -> has("write") && maskAllowsChange(action);
-            case WRITE_ACP, FULL_CONTROL -> hasFullControl() && maskAllowsChange(action);
+            case WRITE_ACP, FULL_CONTROL -> controlsBuckets() && maskAllowsChange(action);
         };
     }
 
+    private boolean controlsBuckets() {
+        return hasFullControl() || access.equals(ServiceAccount.ACCESS);
+    }
+
     private boolean has(String kind) {
-        return hasFullControl() || access.equals("read-write") || access.equals(kind);
+        return controlsBuckets() || access.equals("read-write") || access.equals(kind);
     }
 
     private boolean maskAllowsChange(Action action) {

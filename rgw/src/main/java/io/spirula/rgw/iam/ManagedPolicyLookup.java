@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** Finds managed policies, both built-in and customer-managed ones. */
 public record ManagedPolicyLookup(IamEntityRegistry<CustomerPolicy> stored) {
     /** Limits the managed policies of one caller together, because each of its requests holds them in memory. */
-    private static final int MAX_CHARS = 128 << 10;
+    public static final int MAX_CHARS = 128 << 10;
 
     /** Returns the policy with an ARN, or null. */
     private CompletableFuture<@Nullable CustomerPolicy> find(String arn) {

@@ -15,6 +15,7 @@ import io.spirula.rgw.policy.Identity;
 import io.spirula.rgw.policy.IdentityWithPolicies;
 import io.spirula.rgw.policy.ObjectOwnership;
 import io.spirula.rgw.policy.PolicyCache;
+import io.spirula.rgw.policy.PolicyDocument;
 import io.spirula.rgw.policy.PrincipalBindings;
 import io.spirula.rgw.policy.PublicAccessBlock;
 import java.util.List;
@@ -72,9 +73,10 @@ public final class Authorizer {
             case Right.NotDenied implied -> bucket.notDenied(implied.action());
             case Right.NotDeniedByTags tagged -> bucket.notDeniedByTags(tagged.action(), tagged.version());
             case Right.CopiedTags copied -> bucket.copiedTags(copied.tags());
-            case Right.MissingObject() -> bucket.missingObject();
+            case Right.MissingObject missing -> bucket.missingObject(missing.needed());
             case Right.OnOwnBuckets on -> identity.ownBuckets(on.action());
             case Right.NotDeniedOnNew implied -> identity.notDeniedOnNew(implied.action(), implied.resource());
+            case Right.AllowedOnNew needed -> identity.allowedOnNew(needed.action(), needed.resource());
             case Right.OnEntity entity -> identity.entity(entity);
             case Right.NewKeyOf key -> identity.newKey(key.user());
             case Right.OwnSession session -> identity.ownSession(session.action(), session.resource());
@@ -167,14 +169,23 @@ public final class Authorizer {
         String ownership = bucket.document(OWNERSHIP_CONTROLS);
         return new BucketAccessSettings(
                 AccessControlList.ofStored(bucket.acl(), bucket.owner()),
-                policy == null
-                        ? null
-                        : policies.ofBucket(policy, bucket.tenant(), bucket.name())
-                                .forIdentity(identity, bindings),
+                policy == null ? null : parse(policy, bucket).forIdentity(identity, bindings),
                 bucket.document(POLICY_BINDS_OWNER) != null,
                 block == null ? PublicAccessBlock.NONE : PublicAccessBlock.of(block),
                 ownership == null
-                        ? DefaultOwnership.of(bucket).ownership()
+                        ? defaultOwnership(bucket)
                         : Objects.requireNonNull(ObjectOwnership.named(ownership)));
+    }
+
+    private PolicyDocument parse(String policy, Bucket bucket) {
+        return AccessRules.of(bucket) == AccessRules.S3
+                ? policies.ofBucket(policy, bucket.tenant(), bucket.name())
+                : policies.ofBucket(policy, bucket.tenant(), bucket.name(), AccessRules.MINIO::bucketPolicy);
+    }
+
+    private static ObjectOwnership defaultOwnership(Bucket bucket) {
+        return AccessRules.of(bucket) == AccessRules.S3
+                ? DefaultOwnership.of(bucket).ownership()
+                : ObjectOwnership.ACLS_IGNORED;
     }
 }

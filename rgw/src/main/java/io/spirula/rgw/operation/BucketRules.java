@@ -10,6 +10,7 @@ import io.spirula.rgw.policy.BucketAccessSettings;
 import io.spirula.rgw.policy.ConditionContext;
 import io.spirula.rgw.policy.DenialReason;
 import io.spirula.rgw.policy.IdentityWithPolicies;
+import io.spirula.rgw.policy.ObjectOwnership;
 import io.spirula.rgw.policy.PolicyDecision;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -27,8 +28,11 @@ record BucketRules(RequestContext call) {
     @Nullable
     S3Exception allowed(Action action, @Nullable AccessControlList objectAcl) {
         S3Exception byKey = new IdentityRules(call).keyAllows(action);
-        return byKey != null
-                ? byKey
+        if (byKey != null) {
+            return byKey;
+        }
+        return followsMinio()
+                ? allowedOnMinio(action, objectAcl)
                 : allowed(call.versioned(action), objectAcl, () -> ConditionContextBuilder.of(call, action));
     }
 
@@ -44,6 +48,46 @@ record BucketRules(RequestContext call) {
                                         conditions.get())
                 ? null
                 : denial(action, conditions);
+    }
+
+    private boolean followsMinio() {
+        return AccessRules.of(call) == AccessRules.MINIO;
+    }
+
+    /** Judges an action by MinIO's rules, where they cannot be written as a policy. */
+    private @Nullable S3Exception allowedOnMinio(Action action, @Nullable AccessControlList objectAcl) {
+        Supplier<ConditionContext> conditions = () -> ConditionContextBuilder.of(call, action);
+        boolean ignoresAcls = settings().ownership() == ObjectOwnership.ACLS_IGNORED;
+        if (ignoresAcls && (action == Action.GET_OBJECT_ACL || action == Action.PUT_OBJECT_ACL)) {
+            Action needed = action == Action.GET_OBJECT_ACL ? Action.GET_BUCKET_POLICY : Action.PUT_BUCKET_POLICY;
+            return mayOnBucket(needed, conditions.get()) ? null : denial(needed, conditions);
+        }
+        if (action == Action.LIST_BUCKET_VERSIONS && mayOnBucket(Action.LIST_BUCKET, conditions.get())) {
+            return null;
+        }
+        if (action == Action.PUT_OBJECT_RETENTION
+                && call.user() == null
+                && call.query().has("retention")) {
+            return denial(action, conditions);
+        }
+        S3Exception denial = allowed(call.versioned(action), objectAcl, conditions);
+        // Session policies are not translated, and their authors expect a Deny to include versions.
+        boolean ofVersion = call.versioned(action) != action && action != Action.GET_OBJECT_ATTRIBUTES;
+        return denial == null && ofVersion ? notDenied(action, conditions) : denial;
+    }
+
+    private boolean mayOnBucket(Action action, ConditionContext conditions) {
+        return call.caller().isAdministrator()
+                || requester().mayAccess(settings(), null, action, bucketArn(), conditions);
+    }
+
+    private Arn bucketArn() {
+        return Arn.ofBucket(call.bucket().tenant(), call.bucket().name());
+    }
+
+    /** MinIO asks only for the main actions of an upload or a copy, and not for those on their tags. */
+    private boolean skipsImpliedActions() {
+        return followsMinio() && AccessRules.of(call.bucket()) == AccessRules.MINIO;
     }
 
     @Nullable
@@ -62,6 +106,9 @@ record BucketRules(RequestContext call) {
 
     @Nullable
     S3Exception allowedByIdentityPolicy(Action action) {
+        if (followsMinio()) { // MinIO asks whether the top level of the bucket may be listed.
+            return allowed(action, null, () -> conditions().add("s3:prefix", "").add("s3:delimiter", "/"));
+        }
         return requester().decide(action, call.target().arn(), conditions()) == PolicyDecision.ALLOW
                 ? allowed(action)
                 : denial(action, this::conditions);
@@ -69,7 +116,7 @@ record BucketRules(RequestContext call) {
 
     @Nullable
     S3Exception notDenied(Action action) {
-        return notDenied(action, this::conditions);
+        return skipsImpliedActions() ? null : notDenied(action, this::conditions);
     }
 
     private @Nullable S3Exception notDenied(Action action, Supplier<ConditionContext> conditions) {
@@ -83,23 +130,29 @@ record BucketRules(RequestContext call) {
     @Nullable
     S3Exception notDeniedByTags(Action action, ObjectVersion version) {
         return requester().asksForExistingTags(settings())
-                ? new BucketRules(call.with(version)).notDenied(call.versioned(action))
+                ? new BucketRules(call.with(version))
+                        .notDenied(call.versioned(action), () -> ConditionContextBuilder.of(call.with(version)))
                 : null;
     }
 
     @Nullable
     S3Exception copiedTags(Map<String, String> tags) {
+        if (skipsImpliedActions()) {
+            return null;
+        }
         Supplier<ConditionContext> conditions = () -> ConditionContextBuilder.ofCopy(call, tags);
         S3Exception denial = allowed(Action.PUT_OBJECT, null, conditions);
         return denial != null ? denial : notDenied(Action.PUT_OBJECT_TAGGING, conditions);
     }
 
     @Nullable
-    S3Exception missingObject() {
+    S3Exception missingObject(Action needed) {
+        if (followsMinio()) {
+            return allowed(needed, null);
+        }
         ConditionContext conditions = conditions().add("s3:prefix", call.key().utf8());
-        Arn bucket = Arn.ofBucket(call.bucket().tenant(), call.bucket().name());
-        if (call.caller().isAdministrator()
-                || requester().mayAccess(settings(), null, Action.LIST_BUCKET, bucket, conditions)) {
+        Arn bucket = bucketArn();
+        if (mayOnBucket(Action.LIST_BUCKET, conditions)) {
             return null;
         }
         DenialReason reason = new DenialReason(requester(), Action.LIST_BUCKET, bucket, conditions);

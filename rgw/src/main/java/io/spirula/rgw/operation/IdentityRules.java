@@ -37,19 +37,45 @@ record IdentityRules(RequestContext call) {
         boolean isClaimed = action == Action.LIST_ALL_MY_BUCKETS
                 && call.caller().isSessionWithoutRole()
                 && call.caller().ownUser() == null;
+        if (action == Action.LIST_ALL_MY_BUCKETS && followsMinio()) {
+            return keyAllows(action); // The policies decide which buckets the list has.
+        }
         return isAllowedOwn(action, bucket) || isClaimed && decide(action, bucket) != PolicyDecision.DENY
                 ? null
                 : denial(action, bucket);
     }
 
-    /** Members of IAM accounts and role sessions need an explicit Allow. Other users only must not be denied. */
+    /**
+     * Members of IAM accounts, role sessions and users with MinIO's rules need an explicit Allow. Other users only must
+     * not be denied.
+     */
     private boolean isAllowedOwn(Action action, Arn resource) {
         return call.caller().key().allows(action)
                 && switch (decide(action, resource)) {
                     case ALLOW -> true;
-                    case PASS -> !call.caller().requester().needsPolicy();
+                    case PASS -> !call.caller().requester().needsPolicy() && !followsMinio();
                     case DENY -> false;
                 };
+    }
+
+    private boolean followsMinio() {
+        return AccessRules.of(call) == AccessRules.MINIO && !call.caller().isAdministrator();
+    }
+
+    @Nullable
+    S3Exception allowedOnNew(Action action, Arn resource) {
+        return call.caller().isAdministrator() || decide(action, resource) == PolicyDecision.ALLOW
+                ? null
+                : denial(action, resource);
+    }
+
+    private boolean seesAllBuckets() {
+        User owner = call.caller().owner();
+        return followsMinio()
+                ? decide(Action.LIST_ALL_MY_BUCKETS, call.target().arn()) == PolicyDecision.ALLOW
+                : owner != null
+                        && call.caller().isAdministrator()
+                        && owner.settings().containsKey(UserSettingNames.LISTS_ALL_BUCKETS);
     }
 
     @Nullable
@@ -199,12 +225,7 @@ record IdentityRules(RequestContext call) {
                 owner != null && owner.tenant().equals(call.target().tenant())
                         ? null
                         : S3Exception.denied("Only users of the bucket's tenant may create it.");
-            case STANDALONE_ROOT ->
-                unless(
-                        owner != null
-                                && caller.isAdministrator()
-                                && owner.settings().containsKey(UserSettingNames.LISTS_ALL_BUCKETS),
-                        "Only the root may do this.");
+            case SEEING_ALL_BUCKETS -> unless(seesAllBuckets(), "The sender may not list all buckets.");
             case MANAGEMENT_KEY -> unless(caller.key().allowsManagement(), "IAM and STS need a key with full control.");
             case PERMANENT_FULL_KEY ->
                 unless(

@@ -118,6 +118,9 @@ public sealed interface Right {
     /** An implied action on a new resource, such as setting a bucket's ACL, that no identity policy may deny. */
     record NotDeniedOnNew(Action action, Arn resource) implements Restriction {}
 
+    /** An action on a bucket that does not exist, which an identity policy must allow explicitly. */
+    record AllowedOnNew(Action action, Arn resource) implements Restriction {}
+
     /** Deleting or overwriting a version, which no policy may deny because of the version's tags. */
     record NotDeniedByTags(Action action, ObjectVersion version) implements Restriction {}
 
@@ -133,8 +136,8 @@ public sealed interface Right {
     /** Setting a user's system or admin flag. */
     record AdminFlag(String flag) implements Restriction {}
 
-    /** Learning that the object does not exist, which needs s3:ListBucket. */
-    record MissingObject() implements Restriction {}
+    /** Learning that the object does not exist, which needs s3:ListBucket, or by MinIO's rules the action. */
+    record MissingObject(Action needed) implements Restriction {}
 
     /** A restriction to a kind of caller or credentials, whatever the policies say. */
     enum Only implements Restriction {
@@ -143,8 +146,8 @@ public sealed interface Right {
         SIGNATURE_V4,
         BUCKET_OWNER,
         BUCKET_TENANT,
-        /** The root of a standalone gateway, who lists all buckets. */
-        STANDALONE_ROOT,
+        /** The root of a standalone gateway, and a user with MinIO's rules and s3:ListAllMyBuckets. */
+        SEEING_ALL_BUCKETS,
         /** A key with full control and an op_mask that allows writes. */
         MANAGEMENT_KEY,
         PERMANENT_FULL_KEY,

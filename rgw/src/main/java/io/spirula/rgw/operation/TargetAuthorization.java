@@ -23,6 +23,9 @@ public final class TargetAuthorization {
             call.require(new Right.OnOwnBuckets(action));
             return CompletableFuture.completedFuture(call);
         }
+        if (call.found() == null && AccessRules.of(call) == AccessRules.MINIO) {
+            call.require(new Right.AllowedOnNew(action, call.target().arn()));
+        }
         call.bucket(); // fails if it does not exist
         if (!action.needsObject()) {
             call.require(new Right.OnTarget(action));
@@ -35,7 +38,7 @@ public final class TargetAuthorization {
         return found.thenApply(version -> {
             RequestContext loaded = call.with(version);
             if (version == null || version.deleteMarker()) {
-                throw missing(loaded);
+                throw missing(loaded, action);
             }
             loaded.require(new Right.OnTarget(action));
             return loaded;
@@ -46,8 +49,8 @@ public final class TargetAuthorization {
      * Returns the error for a request to an object that does not exist, such as NoSuchKey. A caller without
      * s3:ListBucket gets AccessDenied instead, so that it does not learn which keys exist.
      */
-    private static S3Exception missing(RequestContext call) {
-        call.require(new Right.MissingObject());
+    private static S3Exception missing(RequestContext call, Action action) {
+        call.require(new Right.MissingObject(action));
         boolean current = call.versionId() == null;
         ObjectVersion marker = call.version();
         if (marker == null) {

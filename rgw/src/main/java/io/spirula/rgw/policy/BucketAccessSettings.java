@@ -26,7 +26,7 @@ public record BucketAccessSettings(
 
     /** Returns the effective bucket or object ACL after applying BucketOwnerEnforced and IgnorePublicAcls. */
     AccessControlList effective(AccessControlList of) {
-        if (ownership == ObjectOwnership.BUCKET_OWNER_ENFORCED) {
+        if (ownership == ObjectOwnership.BUCKET_OWNER_ENFORCED || ownership == ObjectOwnership.ACLS_IGNORED) {
             return AccessControlList.ofPrivate(owner());
         }
         return owned(block.ignorePublicAcls() ? of.withoutPublicGrants() : of);

@@ -13,7 +13,10 @@ public enum ObjectOwnership {
     /** The writer owns an object. */
     OBJECT_WRITER("ObjectWriter"),
     /** The bucket's owner owns every object, and ACLs work. S3 has no such control, so this can only be a default. */
-    BUCKET_OWNER("BucketOwner");
+    BUCKET_OWNER("BucketOwner"),
+
+    /** Like BucketOwnerEnforced, but uploads may have any ACL, as on MinIO. This too can only be a default. */
+    ACLS_IGNORED("AclsIgnored");
 
     private final String text;
 
@@ -24,7 +27,7 @@ public enum ObjectOwnership {
     /** Returns the ownership setting with an S3 name such as {@code ObjectWriter}, or null if there is none. */
     public static @Nullable ObjectOwnership named(String name) {
         ObjectOwnership found = EnumLookup.find(values(), ObjectOwnership::toString, name);
-        return found == BUCKET_OWNER ? null : found;
+        return found == BUCKET_OWNER || found == ACLS_IGNORED ? null : found;
     }
 
     /**
@@ -51,6 +54,15 @@ public enum ObjectOwnership {
      */
     public void requireAcls() {
         S3Error.ACCESS_CONTROL_LIST_NOT_SUPPORTED.throwIf(this == BUCKET_OWNER_ENFORCED);
+    }
+
+    /**
+     * Checks that an ACL would take effect.
+     *
+     * @throws io.spirula.rgw.message.S3Exception with AccessControlListNotSupported otherwise
+     */
+    public void requireEffective(AccessControlList acl) {
+        S3Error.ACCESS_CONTROL_LIST_NOT_SUPPORTED.throwIf(this == ACLS_IGNORED && acl.isShared());
     }
 
     /**

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** A text in which {@code *} stands for any characters, also none, and {@code ?} for one character. */
-final class WildcardPattern {
+public final class WildcardPattern {
     private static final int ANY = -1;
     private static final int ONE = -2;
 
@@ -19,7 +19,7 @@ final class WildcardPattern {
         this.symbols = symbols.toArray();
     }
 
-    static WildcardPattern of(String text) {
+    public static WildcardPattern of(String text) {
         return new WildcardPattern(text.chars().map(c -> c == '*' ? ANY : c == '?' ? ONE : c));
     }
 
@@ -35,7 +35,7 @@ final class WildcardPattern {
     }
 
     /** Matches a short text, such as the name of an action or a bucket, which bounds the work by itself. */
-    boolean matches(String text) {
+    public boolean matches(String text) {
         return matches(text, EvaluationBudget.ofRequest());
     }
 

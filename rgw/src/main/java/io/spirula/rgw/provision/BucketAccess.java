@@ -36,7 +36,7 @@ record BucketAccess(@Nullable String policy, @Nullable AnonymousAccess anonymous
             return CompletableFuture.completedFuture(report.change(bucket, BucketPolicy.without(bucket), description));
         }
         boolean isSame = stored != null && PolicyJson.isSame(stored, text);
-        PolicyDocument wanted = isSame ? PolicyDocument.ofBucket(text, "", bucket.name()) : parse(text, bucket.name());
+        PolicyDocument wanted = isSame ? BucketPolicy.meaning(text, bucket) : parse(text, bucket.name());
         if (anonymous == AnonymousAccess.NONE && wanted.isPublic()) {
             throw S3Error.MALFORMED_POLICY.exception("another statement of the bucket's policy allows public access");
         }
@@ -58,7 +58,7 @@ record BucketAccess(@Nullable String policy, @Nullable AnonymousAccess anonymous
                     report.change(description + (policy != null && wanted.isPublic() ? ", which is public" : ""));
                     boolean bindsOwner = bucket.document(Authorizer.POLICY_BINDS_OWNER) != null;
                     return context.requireSupported(wanted, report)
-                            .thenApply(supported -> BucketPolicy.with(bucket, supported, bindings, bindsOwner));
+                            .thenApply(supported -> BucketPolicy.with(bucket, text, bindings, bindsOwner));
                 });
     }
 

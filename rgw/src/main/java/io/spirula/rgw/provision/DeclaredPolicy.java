@@ -14,12 +14,24 @@ import java.util.concurrent.CompletableFuture;
  * five versions makes room.
  *
  * @param document the policy as JSON
+ * @param isImported whether the policy comes from MinIO, which marks it and lets it be as long as an inline one
  */
-public record DeclaredPolicy(Origin origin, String name, String document) implements Declared {
+public record DeclaredPolicy(Origin origin, String name, String document, boolean isImported) implements Declared {
+    private static final String IMPORTED = "Imported from MinIO";
+
     /** Fails with a {@link io.spirula.common.config.ConfigException} if CreatePolicy would refuse the policy. */
     public DeclaredPolicy {
         origin.check(() -> ManagedPolicyActions.checkName(name));
-        origin.check(() -> parse(document));
+        origin.check(() -> isImported ? PolicyDocument.ofIdentity(document, "") : parse(document));
+    }
+
+    public DeclaredPolicy(Origin origin, String name, String document) {
+        this(origin, name, document, false);
+    }
+
+    /** Returns whether an import has created a stored policy. */
+    public static boolean wasImported(CustomerPolicy stored) {
+        return stored.description().equals(IMPORTED);
     }
 
     static PolicyDocument parse(String document) {
@@ -40,13 +52,21 @@ public record DeclaredPolicy(Origin origin, String name, String document) implem
     public CompletableFuture<Commit> plan(PlanContext context, PlanReport report) {
         IamEntityRegistry<CustomerPolicy> registry = IamEntityRegistry.policies(context.gateway());
         long nowMs = context.gateway().clock().now().toEpochMilli();
-        return context.requireSupported(parse(document), report)
+        return context.requireSupported(PolicyDocument.ofIdentity(document, ""), report)
                 .thenCompose(unused -> registry.findByKey(CustomerPolicy.key("", name)))
                 .thenApply(stored -> {
                     if (stored == null) {
                         report.change("create");
                         return () -> registry.add(new CustomerPolicy(
-                                        context.gateway().uniqueName(), "", "/", name, "", nowMs, "", 0, List.of())
+                                        context.gateway().uniqueName(),
+                                        "",
+                                        "/",
+                                        name,
+                                        isImported ? IMPORTED : "",
+                                        nowMs,
+                                        "",
+                                        0,
+                                        List.of())
                                 .withVersion(document, nowMs, true));
                     }
                     if (!stored.name().equals(name)) {

@@ -73,7 +73,7 @@ record PolicyActions(String kind, Function<IamRequest, CompletableFuture<Editabl
                 .thenApply(group -> new EditablePolicies(
                         group.policies(),
                         group.account(),
-                        null,
+                        request.caller().policyTenant(),
                         edit -> request.groups()
                                 .update(group.id(), before -> before.withPolicies(edit.apply(before.policies())))));
     }

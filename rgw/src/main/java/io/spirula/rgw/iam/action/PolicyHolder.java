@@ -53,6 +53,12 @@ record PolicyHolder(String kind, String id, String path, String name, Set<String
                 return IdentityPolicies.NONE.storedIn(user);
             });
         }
+        return eachUserOfTenant(request, user -> visitor.accept(of(user, user.id())));
+    }
+
+    /** Visits the users of the sender's tenant that belong to no IAM account. */
+    static CompletableFuture<?> eachUserOfTenant(IamRequest request, Consumer<User> visitor) {
+        String owner = request.owner();
         String prefix = owner.isEmpty() ? "" : owner + "$";
         return AsyncLoop.follow(
                 prefix,
@@ -60,7 +66,7 @@ record PolicyHolder(String kind, String id, String path, String name, Set<String
                     page.stream()
                             .filter(user ->
                                     user.account() == null && user.tenant().equals(owner))
-                            .forEach(user -> visitor.accept(of(user, user.id())));
+                            .forEach(visitor);
                     return page.reversed().stream().findFirst().map(User::id).filter(id -> id.startsWith(prefix));
                 }));
     }

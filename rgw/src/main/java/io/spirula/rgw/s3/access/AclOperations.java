@@ -23,6 +23,7 @@ public final class AclOperations {
                 .thenCompose(acl -> call.updateBucket(200, bucket -> {
                     BucketAccessSettings settings = call.access().settings(bucket);
                     settings.ownership().requireAcls();
+                    settings.ownership().requireEffective(acl);
                     settings.block().requireAllowed(acl);
                     return bucket.withAcl(acl.toStored());
                 }));
@@ -44,6 +45,7 @@ public final class AclOperations {
         settings.ownership().requireAcls();
         return RequestedAcl.replacing(call, ofObject(call))
                 .thenCompose(acl -> {
+                    settings.ownership().requireEffective(acl);
                     settings.block().requireAllowed(acl);
                     return call.update(version -> version.withOwner(acl.owner()).withAcl(acl.toStored()));
                 })

@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.http.message.Response;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.operation.AccessRules;
 import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.XmlResponses;
@@ -27,25 +28,36 @@ public final class BucketPolicy {
     public static CompletableFuture<Response> put(RequestContext call) {
         boolean bindsOwner = "true".equalsIgnoreCase(call.headers().get("x-amz-confirm-remove-self-bucket-access"));
         return call.document().thenCompose(body -> {
-            PolicyDocument policy = call.requireSupported(
-                    parse(body, call.bucket().tenant(), call.bucket().name()), S3Error.MALFORMED_POLICY);
+            requireSize(body);
+            PolicyDocument policy =
+                    call.requireSupported(meaning(body.utf8(), call.bucket()), S3Error.MALFORMED_POLICY);
             return call.bind(policy.principalNames())
-                    .thenCompose(
-                            bindings -> call.updateBucket(204, bucket -> with(bucket, policy, bindings, bindsOwner)));
+                    .thenCompose(bindings ->
+                            call.updateBucket(204, bucket -> with(bucket, body.utf8(), bindings, bindsOwner)));
         });
     }
 
     /** Parses a new policy like {@link PolicyDocument#ofBucket}, and checks its size. */
     public static PolicyDocument parse(Bytes text, String tenant, String bucket) {
-        S3Error.MALFORMED_POLICY.throwIf(text.size() > MAX_BYTES, "A policy has at most " + MAX_BYTES + " bytes.");
+        requireSize(text);
         return PolicyDocument.ofBucket(text.utf8(), tenant, bucket);
     }
 
+    private static void requireSize(Bytes text) {
+        S3Error.MALFORMED_POLICY.throwIf(text.size() > MAX_BYTES, "A policy has at most " + MAX_BYTES + " bytes.");
+    }
+
+    /** Parses a policy by the access rules of a bucket. */
+    public static PolicyDocument meaning(String text, Bucket bucket) {
+        return PolicyDocument.ofBucket(AccessRules.of(bucket).bucketPolicy(text), bucket.tenant(), bucket.name());
+    }
+
     /** Returns a bucket with a new policy. Fails with AccessDenied if its public access block refuses the policy. */
-    public static Bucket with(Bucket bucket, PolicyDocument policy, PrincipalBindings bindings, boolean bindsOwner) {
+    public static Bucket with(Bucket bucket, String text, PrincipalBindings bindings, boolean bindsOwner) {
+        PolicyDocument policy = meaning(text, bucket);
         PublicAccessBlock.of(bucket.documents().getOrDefault(Authorizer.PUBLIC_ACCESS_BLOCK, ""))
                 .requireAllowed(policy);
-        return bucket.withDocument(Authorizer.POLICY, policy.text())
+        return bucket.withDocument(Authorizer.POLICY, text)
                 .withDocument(Authorizer.POLICY_BINDS_OWNER, bindsOwner ? "true" : null)
                 .withDocument(
                         Authorizer.POLICY_BINDINGS,

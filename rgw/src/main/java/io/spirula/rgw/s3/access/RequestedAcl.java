@@ -5,6 +5,7 @@ import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserRegistry;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.operation.AccessRules;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.policy.AccessControlList;
@@ -30,6 +31,9 @@ public final class RequestedAcl {
      */
     public static CompletableFuture<AccessControlList> ofUpload(RequestContext call) {
         BucketAccessSettings bucket = call.access().settings(call.bucket());
+        if (bucket.ownership() == ObjectOwnership.ACLS_IGNORED) { // The headers may name users of another server.
+            return CompletableFuture.completedFuture(AccessControlList.ofPrivate(bucket.owner()));
+        }
         return headers(call).thenCompose(headers -> {
             AccessControlList acl = bucket.ownership().ofNewObject(headers, call.userId(), bucket.owner());
             bucket.block().requireAllowed(acl);
@@ -46,11 +50,17 @@ public final class RequestedAcl {
 
     /** Returns the ACL of a new bucket. Fails if it has grants to others, and a policy denies s3:PutBucketAcl. */
     public static CompletableFuture<AccessControlList> ofNewBucket(RequestContext call, User owner) {
+        if (AccessRules.of(call) == AccessRules.MINIO) {
+            return CompletableFuture.completedFuture(AccessControlList.ofPrivate(owner.id()));
+        }
         return headers(call).thenCompose(headers -> {
             AccessControlList acl = headers.forOwner(owner.id(), owner.id());
             if (acl.isShared()) {
                 Arn bucket = Arn.ofBucket(call.target().tenant(), call.target().bucket());
-                call.require(new Right.NotDeniedOnNew(Action.PUT_BUCKET_ACL, bucket));
+                call.require(
+                        owner.id().equals(call.userId())
+                                ? new Right.NotDeniedOnNew(Action.PUT_BUCKET_ACL, bucket)
+                                : new Right.AllowedOnNew(Action.PUT_BUCKET_ACL, bucket));
             }
             return bound(call, acl, owner.id());
         });

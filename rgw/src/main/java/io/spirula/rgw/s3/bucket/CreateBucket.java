@@ -6,9 +6,11 @@ import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketRegistry;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.operation.AccessRules;
 import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.operation.DefaultOwnership;
 import io.spirula.rgw.operation.RequestContext;
@@ -28,9 +30,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** Creates a bucket. The owner of an existing bucket with the same ACL gets status 200, as from Ceph's gateway. */
+/**
+ * Creates a bucket. The owner of an existing bucket with the same ACL gets status 200, as from Ceph's gateway. A user
+ * who may own no buckets, but whose policy allows their creation, creates them for the root, if the gateway has one.
+ */
 public final class CreateBucket implements S3Operation {
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]");
 
@@ -40,10 +46,32 @@ public final class CreateBucket implements S3Operation {
     @Override
     public CompletableFuture<Response> run(RequestContext call) {
         call.require(Right.Only.BUCKET_TENANT);
-        User user = Objects.requireNonNull(call.user());
         checkName(call.target().bucket());
         S3Error.NOT_IMPLEMENTED.throwUnless(
                 call.headers().get("x-amz-bucket-namespace", "global").equals("global"), "Buckets have one namespace.");
+        return owner(call).thenCompose(owner -> run(call, owner));
+    }
+
+    private static CompletableFuture<User> owner(RequestContext call) {
+        User user = Objects.requireNonNull(call.user());
+        if (user.maxBuckets() >= 0
+                || call.caller().ownUser() == null
+                || !call.caller().accountOrTenant().isEmpty()
+                || !call.isAllowed(new Right.AllowedOnNew(
+                        Action.CREATE_BUCKET, call.target().arn()))) {
+            return CompletableFuture.completedFuture(user);
+        }
+        return call.users().find(User.FIRST).thenApply(root -> {
+            if (root == null || !root.settings().containsKey(UserSettingNames.LISTS_ALL_BUCKETS)) {
+                return user;
+            }
+            call.require(
+                    new Right.AllowedOnNew(Action.CREATE_BUCKET, call.target().arn()));
+            return root;
+        });
+    }
+
+    private static CompletableFuture<Response> run(RequestContext call, User user) {
         return call.document().thenCompose(body -> {
             XmlElement configuration =
                     body.isEmpty() ? null : RequestXmlSchema.parse(body, "CreateBucketConfiguration");
@@ -52,7 +80,9 @@ public final class CreateBucket implements S3Operation {
                     ? ""
                     : Objects.requireNonNullElse(configuration.value("LocationConstraint"), "");
             return RequestedAcl.ofNewBucket(call, user).thenCompose(acl -> {
-                Bucket draft = draft(call, acl).withDocument(BucketTagging.DOCUMENT.name(), tags);
+                Bucket draft = AccessRules.of(call)
+                        .storedIn(draft(call, acl))
+                        .withDocument(BucketTagging.DOCUMENT.name(), tags);
                 checkSettings(call, draft);
                 Bucket located = call.gateway().replication().locate(draft, region.replaceFirst(":.*", ""));
                 return DefaultOwnership.ofNewBuckets(call.gateway())
@@ -75,15 +105,18 @@ public final class CreateBucket implements S3Operation {
         }
     }
 
-    /** Fails with AccessDenied if the sender's policies deny a setting of the new bucket. */
+    /** Fails with AccessDenied if the sender's policies deny a setting, or do not allow one for the root. */
     private static void checkSettings(RequestContext call, Bucket draft) {
         Arn arn = Arn.ofBucket(draft.tenant(), draft.name());
+        Function<Action, Right> needed = draft.owner().equals(call.userId())
+                ? action -> new Right.NotDeniedOnNew(action, arn)
+                : action -> new Right.AllowedOnNew(action, arn);
         if (draft.objectLock()) {
-            call.require(new Right.NotDeniedOnNew(Action.PUT_BUCKET_OBJECT_LOCK_CONFIGURATION, arn));
-            call.require(new Right.NotDeniedOnNew(Action.PUT_BUCKET_VERSIONING, arn));
+            call.require(needed.apply(Action.PUT_BUCKET_OBJECT_LOCK_CONFIGURATION));
+            call.require(needed.apply(Action.PUT_BUCKET_VERSIONING));
         }
         if (draft.document(Authorizer.OWNERSHIP_CONTROLS) != null) {
-            call.require(new Right.NotDeniedOnNew(Action.PUT_BUCKET_OWNERSHIP_CONTROLS, arn));
+            call.require(needed.apply(Action.PUT_BUCKET_OWNERSHIP_CONTROLS));
         }
     }
 
@@ -137,6 +170,9 @@ public final class CreateBucket implements S3Operation {
      * BucketAlreadyOwnedByYou otherwise.
      */
     private static Response existing(GatewayStorageLayer gateway, Bucket bucket, Bucket draft) {
+        if (AccessRules.of(draft) == AccessRules.MINIO && bucket.owner().equals(draft.owner())) {
+            throw S3Error.BUCKET_ALREADY_OWNED_BY_YOU.ofBucket(bucket.name());
+        }
         if (!bucket.owner().equals(draft.owner()) || !grants(bucket).equals(grants(draft))) {
             throw S3Error.BUCKET_ALREADY_EXISTS.ofBucket(bucket.name());
         }

@@ -7,6 +7,7 @@ import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.Caller;
 import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.operation.AccessRules;
 import io.spirula.rgw.operation.NumberParser;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.RequestTarget;
@@ -37,12 +38,18 @@ public final class ListBuckets implements S3Operation {
         if (user == null) {
             return XmlResponses.answer("ListAllMyBucketsResult", xml -> xml.text("Buckets", ""));
         }
-        boolean isRoot = call.isAllowed(Right.Only.STANDALONE_ROOT);
+        boolean seesAll = call.isAllowed(Right.Only.SEEING_ALL_BUCKETS);
+        boolean followsMinio = AccessRules.of(call) == AccessRules.MINIO;
         Page page = new Page(call, user);
-        CompletableFuture<Void> filled = isRoot || seesOpenedBuckets(call)
-                ? page.addOfTenant(bucket -> isRoot || isVisible(call, bucket))
+        CompletableFuture<Void> filled = seesAll || followsMinio || seesOpenedBuckets(call)
+                ? page.addOfTenant(bucket -> seesAll || isVisible(call, bucket))
                 : page.addOwned();
-        return filled.thenApply(unused -> page.finish());
+        return filled.thenApply(unused -> {
+            if (followsMinio && page.count == 0 && page.prefix.isEmpty() && page.after.isEmpty()) {
+                call.require(Right.Only.SEEING_ALL_BUCKETS);
+            }
+            return page.finish();
+        });
     }
 
     private static boolean seesOpenedBuckets(RequestContext call) {
