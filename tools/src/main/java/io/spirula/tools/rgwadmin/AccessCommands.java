@@ -4,18 +4,22 @@ import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.Role;
 import io.spirula.rgw.iam.SessionRevocation;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.operation.AccessRules;
 import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.operation.DefaultOwnership;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** The commands that end sessions, and that choose the owner of uploaded objects. Ceph has none of them. */
+/** The commands that end sessions, and that choose the owner of objects or the access rules. Ceph has none. */
 final class AccessCommands {
     private AccessCommands() {}
 
     static void addTo(Map<String, AdminSubcommand> commands) {
         commands.put("user revoke-sessions", AccessCommands::revokeUser);
         commands.put("role revoke-sessions", AccessCommands::revokeRole);
+        commands.put("bucket access-rules", AccessCommands::accessRules);
         commands.put("ownership get", AccessCommands::showOwnership);
         commands.put("ownership set", AccessCommands::setOwnership);
     }
@@ -33,6 +37,37 @@ final class AccessCommands {
         Role role = session.await(
                 "could not revoke sessions: ", () -> new SessionRevocation(session.gateway()).revokeRole(owner, name));
         session.out().println("ended the sessions of " + role.arn());
+    }
+
+    /** Fails unless all gateways know MinIO's access rules. */
+    static void requireMinioRules(AdminInvocation session) {
+        if (!AdminInvocation.await(AccessRules.isMinioSupported(session.gateway()))) {
+            throw AdminCommandFailed.invalid("ERROR: " + AccessRules.UPGRADE_ADVICE);
+        }
+    }
+
+    private static void accessRules(AdminInvocation session) {
+        if (session.has("rules")) {
+            AccessRules wanted = Stream.of(AccessRules.values())
+                    .filter(rules -> rules.toString().equals(session.text("rules")))
+                    .findAny()
+                    .orElseThrow(() -> AdminCommandFailed.invalid("ERROR: --rules is s3 or minio"));
+            if (wanted == AccessRules.MINIO) {
+                requireMinioRules(session);
+            }
+            Bucket bucket = session.bucket();
+            session.await(
+                    "ERROR: ",
+                    () -> session.gateway().buckets().update(bucket, now -> {
+                        S3Error.INVALID_REQUEST.throwIf(
+                                AccessRules.of(now) != wanted && now.document(Authorizer.POLICY) != null,
+                                "The bucket's policy would change its meaning. Delete it first, and set it again afterwards.");
+                        return wanted.storedIn(now);
+                    }));
+        }
+        session.showObject(
+                "bucket",
+                out -> out.put("access_rules", AccessRules.of(session.bucket()).toString()));
     }
 
     private static void showOwnership(AdminInvocation session) {

@@ -62,6 +62,11 @@ final class ProvisionCommand {
                 input.variables.getOrDefault(SOURCE, ""),
                 input.text,
                 (kind, name) -> input.variables.getOrDefault(variable(kind, name), ""));
+        apply(session, declared);
+    }
+
+    /** Applies declarations, or only plans them with {@code --dry-run}, and prints the changes. */
+    static void apply(AdminInvocation session, List<Declared> declared) {
         if (!session.membership().isMaster()) {
             throw AdminCommandFailed.invalid(
                     "ERROR: users and buckets come from the master zone: provision them there");

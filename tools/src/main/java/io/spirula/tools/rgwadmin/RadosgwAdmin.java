@@ -71,6 +71,7 @@ public final class RadosgwAdmin {
         AccessCommands.addTo(COMMANDS);
         BucketCommands.addTo(COMMANDS);
         COMMANDS.put(ImportCommand.NAME, ImportCommand::run);
+        COMMANDS.put(IamImportCommand.NAME, IamImportCommand::run);
         COMMANDS.put(ProvisionCommand.NAME, ProvisionCommand::run);
         QuotaAndRateLimitCommands.addTo(COMMANDS);
         MaintenanceCommands.addTo(COMMANDS);
@@ -111,7 +112,8 @@ public final class RadosgwAdmin {
     private static final Pattern OF_SYNC_LOGS = Pattern.compile(
             "(data sync|metadata sync|sync error|bilog|datalog|mdlog|bucket sync (init|run|markers))( .*)?");
 
-    private static final Set<String> WITH_DRY_RUN = Set.of("zone placement migrate", ProvisionCommand.NAME);
+    private static final Set<String> WITH_DRY_RUN =
+            Set.of("zone placement migrate", IamImportCommand.NAME, ProvisionCommand.NAME);
 
     private RadosgwAdmin() {}
 
@@ -233,6 +235,9 @@ public final class RadosgwAdmin {
                     command.equals(ImportCommand.NAME) || ReplicationTargetCommands.WITH_KEYS.contains(command)
                             ? ImportCommand.variables(environment)
                             : Map.of();
+            if (command.equals(IamImportCommand.NAME)) {
+                variables = IamImportCommand.variables(environment);
+            }
             InputStream input = System.in;
             if (command.equals(ProvisionCommand.NAME)) {
                 ProvisionCommand.Input file = ProvisionCommand.read(given, environment, () -> System.in);

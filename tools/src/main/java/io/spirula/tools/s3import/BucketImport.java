@@ -17,6 +17,8 @@ import io.spirula.rgw.lifecycle.LifecycleWorker;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.UriEncoding;
+import io.spirula.rgw.operation.AccessRules;
+import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.operation.DefaultOwnership;
 import io.spirula.rgw.s3.bucket.CreateBucket;
 import io.spirula.rgw.xml.XmlElement;
@@ -45,6 +47,7 @@ final class BucketImport {
 
     private static final int LOOKUPS = 32;
     private static final int UPLOADS_PAGE = 1000;
+    private static final String ACCESS_RULES = "access-rules";
     private static final String SOURCE = "source";
 
     private final ImportContext context;
@@ -78,6 +81,9 @@ final class BucketImport {
         Bucket found = findOrCreate(name);
         lock.acquire(found);
         requireSameSource(found);
+        if (context.source().is("MinIO")) {
+            adoptMinioRules(found);
+        }
         suspendLifecycle(found, true);
         try {
             bucket = configurations.applyTo(found);
@@ -118,6 +124,30 @@ final class BucketImport {
         }
         S3Error.OPERATION_ABORTED.throwUnless(
                 context.await(() -> memory.replace(ConfigurationImport.KIND, SOURCE, earlier, source)));
+    }
+
+    /** Gives a bucket MinIO's access rules once, unless they would change the meaning of a policy that it has. */
+    private void adoptMinioRules(Bucket found) {
+        GatewayStorageLayer gateway = context.gateway();
+        NamedDocumentStore memory = gateway.settings(found);
+        if (context.await(() -> memory.find(ConfigurationImport.KIND, ACCESS_RULES)) != null) {
+            return;
+        }
+        String consequence = "ACLs and the policy apply as on Amazon S3, because ";
+        if (!context.await(() -> AccessRules.isMinioSupported(gateway))) {
+            report.warning(ACCESS_RULES, consequence + AccessRules.UPGRADE_ADVICE);
+            return;
+        }
+        Bucket now = context.await(() -> gateway.buckets()
+                .update(
+                        found,
+                        known ->
+                                known.document(Authorizer.POLICY) == null ? AccessRules.MINIO.storedIn(known) : known));
+        if (AccessRules.of(now) == AccessRules.MINIO) {
+            context.await(() -> memory.replace(ConfigurationImport.KIND, ACCESS_RULES, null, "set"));
+        } else {
+            report.warning(ACCESS_RULES, consequence + "the bucket has a policy here; see 'bucket access-rules'");
+        }
     }
 
     private void suspendLifecycle(Bucket known, boolean suspended) {

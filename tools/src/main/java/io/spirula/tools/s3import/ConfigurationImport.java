@@ -15,6 +15,7 @@ import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.UriEncoding;
+import io.spirula.rgw.minio.MinioPolicy;
 import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.operation.DeclaredRights;
 import io.spirula.rgw.operation.RequestAuthorization;
@@ -207,7 +208,8 @@ final class ConfigurationImport {
         }
         return switch (name) {
             case Authorizer.POLICY ->
-                text.replaceAll("(?<=\"arn:aws:s3:::)" + Pattern.quote(sourceBucket) + "(?=[/\"])", bucket.name());
+                withoutIgnoredStatements(text)
+                        .replaceAll("(?<=\"arn:aws:s3:::)" + Pattern.quote(sourceBucket) + "(?=[/\"])", bucket.name());
             case OBJECT_LOCK -> text.contains(">Enabled<") ? text : "";
             // radosgw 16 has another root element.
             case Authorizer.PUBLIC_ACCESS_BLOCK ->
@@ -219,6 +221,22 @@ final class ConfigurationImport {
             case "lifecycle" -> text.replaceAll("<ExpiryUpdatedAt>[^<]*</ExpiryUpdatedAt>", "");
             default -> text;
         };
+    }
+
+    /** Drops the statements of a policy that the source ignores, and reports those that mean less here. */
+    private String withoutIgnoredStatements(String policy) {
+        if (policy.isEmpty() || !context.source().is("MinIO")) {
+            return policy;
+        }
+        String kept = MinioPolicy.withoutNamedUsers(policy);
+        if (!kept.equals(policy)) {
+            report.warning(
+                    Authorizer.POLICY, "its statements for named users are left out, because MinIO ignores them");
+        }
+        if (!kept.isEmpty()) {
+            MinioPolicy.ofBucket(kept).losses().forEach(loss -> report.warning(Authorizer.POLICY, loss));
+        }
+        return kept;
     }
 
     private void warnIfSet(String name, String root) {

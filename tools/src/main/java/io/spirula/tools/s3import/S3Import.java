@@ -127,8 +127,7 @@ public final class S3Import implements AutoCloseable {
         if (context.source().is("MinIO")) {
             err.println("NOTE: MinIO does not list a key a/b if an object a exists;"
                     + " docs/operate/from-minio.md#hidden-keys finds such keys");
-            err.println("NOTE: unlike on MinIO, an upload with the ACL public-read becomes public;"
-                    + " docs/operate/from-minio.md#turn-off-acls prevents that");
+            err.println("NOTE: MinIO's users and their policies need the command 'iam import'");
         }
     }
 

@@ -75,13 +75,13 @@ final class TestGateway implements Clock, AutoCloseable {
 
     private final NettyReactor reactor = NettyReactor.start("gateway");
     final MemoryStore store = new MemoryStore();
+    final GatewayStorageLayer layer;
     private final AwsRequestSigner signer = new AwsRequestSigner(new AwsCredentials("A", "S"), "us-east-1", "s3");
     private final S3Service service;
     private final HttpServer frontend;
 
     TestGateway() throws IOException {
-        GatewayStorageLayer layer = GatewayStorageLayer.open(
-                        store, this, new Random(1), Duration.ZERO, EncryptionSettings.DEFAULT)
+        layer = GatewayStorageLayer.open(store, this, new Random(1), Duration.ZERO, EncryptionSettings.DEFAULT)
                 .join();
         service = new S3Service(
                 layer,
@@ -151,6 +151,11 @@ final class TestGateway implements Clock, AutoCloseable {
     }
 
     Reply send(String method, String target, String body, Map<String, String> given) {
+        return send(signer, method, target, body, given);
+    }
+
+    /** Sends a request with another key than anna's. */
+    Reply send(AwsRequestSigner signer, String method, String target, String body, Map<String, String> given) {
         URI uri = URI.create("http://test" + target);
         Headers headers = new Headers().set("host", "test").set("content-length", Integer.toString(body.length()));
         signer.sign(method, uri, given, AwsRequestSigner.UNSIGNED_PAYLOAD, time).forEach(headers::set);

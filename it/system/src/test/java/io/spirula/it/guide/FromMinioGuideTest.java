@@ -50,6 +50,8 @@ class FromMinioGuideTest {
             mc cp small old/plain/gone
             mc anonymous set download old/plain
             mc ilm rule add --noncurrent-expire-days 30 old/photos
+            mc admin user add old anna annas-secret
+            mc admin policy attach old readonly --user anna
             """;
 
     private static Path minio;
@@ -97,16 +99,19 @@ class FromMinioGuideTest {
     void bucketsMoveFromMinioToAGatewayAndOnToACluster() {
         run(START_MINIO);
         assertThat(follow(moving, "Start the gateway")).contains("is ready");
+        assertThat(follow(moving, "Import the users")).contains("user anna: create");
         assertThat(follow(moving, "Import the buckets"))
                 .contains("photos: 4 copied", "plain: 1 copied")
                 .doesNotContain("warnings");
         follow(moving, "Hidden keys");
-        follow(moving, "Users and policies");
         assertThat(run("MC_HOST_anna=http://anna:annas-secret@127.0.0.1:9100 mc mb anna/own 2>&1 || true"))
-                .contains("as many buckets as allowed");
-        follow(moving, "Turn off ACLs");
-        assertThat(run("mc cp --attr x-amz-acl=public-read small new/photos/public 2>&1 || true"))
-                .contains("does not allow ACLs");
+                .contains("Access Denied");
+        assertThat(run("""
+                mc mb new/later
+                mc cp --attr x-amz-acl=public-read small new/later/public
+                curl -s http://127.0.0.1:9100/later/public
+                mc rb --force new/later
+                """)).contains("AccessDenied");
         run("mc rm old/plain/gone; mc cp small old/plain/late; mc legalhold set old/photos/secret");
         assertThat(follow(moving, "Switch the clients"))
                 .contains(
