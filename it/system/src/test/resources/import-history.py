@@ -7,6 +7,7 @@ Its keys must include `deep/0` with ten versions, and 90 below `one/`. MinIO nee
 """
 import base64
 import collections
+import contextlib
 import hashlib
 import http.client
 import http.server
@@ -70,6 +71,10 @@ class Proxy(http.server.BaseHTTPRequestHandler):
         self.wfile.write(data)
 
     do_HEAD = do_GET
+
+    def handle(self):
+        with contextlib.suppress(ConnectionError):  # The import reads only the headers of a first part.
+            super().handle()
 
 
 def run_import(bucket, *options, url=None):

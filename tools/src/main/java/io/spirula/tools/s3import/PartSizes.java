@@ -80,17 +80,23 @@ record PartSizes(List<Long> bytes, boolean isGuess, boolean hasPartNumbers) {
                 && sizes.stream().mapToLong(size -> size).sum() == totalBytes;
     }
 
-    /** Returns the size of the first part, or 0. A server without part numbers may answer with the whole size. */
+    /**
+     * Returns the size of the first part, or at most 0. A server without part numbers may answer with the whole size.
+     */
     private static long firstPart(SourceServer source, String bucket, SourceVersion version) {
         try {
-            String length = source.head(version.target(bucket, "partNumber=1"), Map.of())
-                    .get("content-length", "");
-            return length.matches("[0-9]{1,18}") ? Long.parseLong(length) : 0;
+            return source.retry(
+                    () -> { // SeaweedFS ignores the part number of a HEAD.
+                        try (SourceServer.Answer answer =
+                                source.get(version.target(bucket, "partNumber=1"), Map.of())) {
+                            return answer.number("content-length");
+                        }
+                    });
         } catch (SourceException e) {
             if (e.isTemporary()) {
                 throw e;
             }
-            return 0; // The answer to HEAD has no explanation. If the error matters, the GET reports it.
+            return 0; // If the error is not about the part number, the read of the data reports it.
         }
     }
 

@@ -359,6 +359,17 @@ class ImportCommandTest {
     }
 
     @Test
+    void partsAreKeptIfOnlyAGetKnowsPartNumbers() {
+        putInParts("/bkt/a");
+        source.quirk = (request, server) -> {
+            Reply reply = server.apply(request);
+            return reply.body().isEmpty() ? server.apply(request.replace("partNumber=1", "")) : reply;
+        };
+        assertThat(run()).contains("1 copied", "; verified\n");
+        assertThat(target.get("/bkt/a?partNumber=2")).isEqualTo("end");
+    }
+
+    @Test
     void anEmptyLastPartIsKept() {
         putInParts("/bkt/a", List.of(LARGE.repeat(9), LARGE.repeat(9), ""));
         assertThat(run()).contains("1 copied", "; verified\n");
