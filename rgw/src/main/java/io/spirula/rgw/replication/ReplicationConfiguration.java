@@ -72,12 +72,11 @@ public record ReplicationConfiguration(String target, String bucket, List<Replic
     }
 
     /**
-     * Reads a document.
+     * Reads a document that has only the elements of {@link io.spirula.rgw.xml.RequestXmlSchema}.
      *
      * @throws S3Exception if it is not valid, or asks for something that the gateway lacks
      */
     public static ReplicationConfiguration parse(XmlElement document, Instant since) {
-        allow(document, "Role", "Rule");
         String target = document.required("Role").replaceFirst("^" + ROLE_ARN, "");
         S3Error.INVALID_ARGUMENT.throwUnless(
                 target.matches(ReplicationTarget.NAME),
@@ -98,36 +97,18 @@ public record ReplicationConfiguration(String target, String bucket, List<Replic
                 rules.add(rule);
             }
         }
+        S3Error.INVALID_ARGUMENT.throwUnless(
+                buckets.stream().allMatch(name -> name.matches("[A-Za-z0-9][\\w.-]{2,254}")),
+                "The destination must be arn:aws:s3::: and the name of a bucket.");
         S3Error.NOT_IMPLEMENTED.throwIf(buckets.size() > 1, "All rules must have the same destination bucket.");
         String bucket = buckets.iterator().next();
-        S3Error.INVALID_ARGUMENT.throwUnless(
-                bucket.matches("[A-Za-z0-9][\\w.-]{2,254}"),
-                "The destination must be arn:aws:s3::: and the name of a bucket.");
         rules.sort(Comparator.comparingInt(ReplicationRule::priority).reversed());
         return new ReplicationConfiguration(target, bucket, List.copyOf(rules), since);
     }
 
     private static ReplicationRule rule(XmlElement rule) {
-        allow(
-                rule,
-                "ID",
-                "Priority",
-                "Status",
-                "Prefix",
-                "Filter",
-                "Destination",
-                "ExistingObjectReplication",
-                "DeleteMarkerReplication",
-                "DeleteReplication",
-                "SourceSelectionCriteria");
         XmlElement destination = rule.child("Destination", "A rule needs a Destination.");
-        allow(destination, "Bucket", "StorageClass", "EncryptionConfiguration", "Metrics", "ReplicationTime");
-        allow(destination.path("EncryptionConfiguration"), "ReplicaKmsKeyID");
-        allow(destination.path("Metrics"), "Status");
-        S3Error.NOT_IMPLEMENTED.throwIf(
-                isEnabled(destination, "ReplicationTime", false), "The gateway promises no ReplicationTime.");
         XmlElement criteria = rule.path("SourceSelectionCriteria");
-        allow(criteria, "SseKmsEncryptedObjects", "ReplicaModifications"); // No version here is a replica.
         String priority = rule.value("Priority");
         S3Error.INVALID_ARGUMENT.throwUnless(
                 priority == null || priority.matches("[0-9]{1,9}"), "Priority must be a natural number.");
@@ -137,7 +118,6 @@ public record ReplicationConfiguration(String target, String bucket, List<Replic
                 outer.children().size() > 1 || rule.child("Prefix") != null && rule.child("Filter") != null,
                 "Several conditions belong into And.");
         XmlElement filter = outer.child("And") == null ? outer : outer.path("And");
-        allow(filter, "Prefix", "Tag");
         Map<String, String> tags = new TreeMap<>();
         filter.all("Tag")
                 .forEach(tag -> S3Error.INVALID_ARGUMENT.throwUnless(
@@ -165,21 +145,6 @@ public record ReplicationConfiguration(String target, String bucket, List<Replic
         String value = parent.path(name).text().strip();
         S3Error.INVALID_ARGUMENT.throwUnless(value.matches("[!-~]{0,2048}"), name + " is not valid.");
         return value;
-    }
-
-    /** Refuses unknown and repeated elements, which would otherwise be stored without any effect. */
-    private static void allow(XmlElement parent, String... names) {
-        Set<String> seen = new HashSet<>();
-        for (XmlElement child : parent.children()) {
-            String name = child.name();
-            if (!List.of(names).contains(name)) {
-                throw S3Error.NOT_IMPLEMENTED.exception(
-                        "The gateway does not support " + name + " in " + parent.name() + ".");
-            }
-            if (!seen.add(name) && !name.equals("Rule") && !name.equals("Tag")) {
-                throw XmlElement.malformed("The element " + parent.name() + " has " + name + " twice.");
-            }
-        }
     }
 
     private static boolean isEnabled(XmlElement parent, String name, boolean byDefault) {

@@ -22,8 +22,9 @@ public final class RequestXmlSchema {
      * The allowed elements of each XML request body. Children follow their element in parentheses, and an asterisk
      * marks elements that may be repeated.
      *
-     * <p>Three kinds of elements are accepted but ignored. DisplayName follows from the ID. RecordsBatchSize only tunes
-     * costs. TargetGrants is also ignored by upstream Ceph, so that logs stay private.
+     * <p>Some elements are accepted but ignored. DisplayName follows from the ID. RecordsBatchSize only tunes costs.
+     * TargetGrants is also ignored by upstream Ceph, so that logs stay private. Replication always has Metrics, and
+     * ReplicaModifications has nothing to select, because no version here is a replica.
      */
     private static final String ELEMENTS = """
             AccelerateConfiguration(Status)
@@ -50,6 +51,11 @@ public final class RequestXmlSchema {
                 Rule(DefaultRetention(Mode Days Years DefaultEventHold(Days Years))))
             OwnershipControls(Rule(ObjectOwnership))
             PublicAccessBlockConfiguration(BlockPublicAcls IgnorePublicAcls BlockPublicPolicy RestrictPublicBuckets)
+            ReplicationConfiguration(Role *Rule(ID Priority Status Prefix
+                Filter(Prefix Tag(Key Value) And(Prefix *Tag(Key Value)))
+                ExistingObjectReplication(Status) DeleteMarkerReplication(Status) DeleteReplication(Status)
+                SourceSelectionCriteria(SseKmsEncryptedObjects(Status) ReplicaModifications(Status))
+                Destination(Bucket StorageClass EncryptionConfiguration(ReplicaKmsKeyID) Metrics(Status))))
             RequestPaymentConfiguration(Payer)
             Retention(Mode RetainUntilDate EventHold EventHoldDuration(Days Years))
             ServerSideEncryptionConfiguration(Rule(ApplyServerSideEncryptionByDefault(SSEAlgorithm KMSMasterKeyID)

@@ -39,7 +39,7 @@ class ReplicationGuideTest {
             echo $! > minio.pid
             curl -fs --retry 120 --retry-delay 1 --retry-all-errors http://127.0.0.1:9000/minio/health/cluster
             mc mb --with-versioning other/photos-copy
-            echo '{"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": [%s],
+            echo '{"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": [RIGHTS],
                 "Resource": ["arn:aws:s3:::photos-copy", "arn:aws:s3:::photos-copy/*"]}]}' > policy.json
             mc admin policy create other copier policy.json
             mc admin user add other copier copier-secret
@@ -99,7 +99,7 @@ class ReplicationGuideTest {
                 .results()
                 .map(right -> '"' + right.group(1) + '"')
                 .collect(Collectors.joining(","));
-        run(START_MINIO.formatted(rights) + START_GATEWAY + """
+        run(START_MINIO.replace("RIGHTS", rights) + START_GATEWAY + """
                 echo text > small
                 head -c 6000000 /dev/urandom > large
                 mc mb --with-versioning here/photos
