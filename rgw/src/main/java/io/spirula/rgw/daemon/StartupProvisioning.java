@@ -4,7 +4,6 @@ import io.spirula.common.config.Config;
 import io.spirula.common.config.RgwConf;
 import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
-import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.admin.UserAdmin;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
@@ -70,14 +69,20 @@ public record StartupProvisioning(
                 });
     }
 
-    /** Commits a plan. On a full store, that goes on in the background: clients need the gateway to free space. */
+    /**
+     * Commits a plan. That goes on in the background if the store is full, because clients need the gateway to free
+     * space, and if a standalone gateway can only read. A cluster that does not answer fails the start.
+     */
     CompletableFuture<Void> commit(Provisioner planned) {
-        return planned.commit(StartupProvisioning::log)
-                .exceptionallyCompose(FutureFailures.on(StoreException.Full.class, () -> {
-                    gateway.background().failed(TASK, "the store is full; the gateway serves, and keeps trying");
-                    retryLater();
-                    return CompletableFuture.allOf();
-                }));
+        return planned.commit(StartupProvisioning::log).exceptionallyCompose(error -> {
+            Throwable cause = Futures.cause(error);
+            if (!(cause instanceof StoreException.Full || cause instanceof StoreException && gateway.hasLocalStore())) {
+                return CompletableFuture.failedFuture(error);
+            }
+            gateway.background().failed(TASK, cause);
+            retryLater();
+            return CompletableFuture.allOf();
+        });
     }
 
     private void retryLater() {

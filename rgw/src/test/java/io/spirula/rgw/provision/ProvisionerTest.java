@@ -12,6 +12,7 @@ import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.store.SlowStore;
+import io.spirula.rgw.store.StoreException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Applies files to a gateway in memory, and checks the outcome with requests of S3. */
 @Tag(Tier.CI)
@@ -438,9 +440,19 @@ class ProvisionerTest {
                 .hasMessageContaining("belongs to bob");
     }
 
-    @Test
-    void aGatewayStartsOnAFullStoreAndCatchesUp() {
-        s3.slow.isFullFor = _ -> true;
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aGatewayStartsOnAStoreThatTakesNoWritesAndCatchesUp(boolean isFull) {
+        s3.slow.isFullFor = _ -> {
+            if (!isFull) {
+                throw new StoreException("the database is being repaired");
+            }
+            return true;
+        };
+        if (!isFull) {
+            assertThatThrownBy(() -> start(FILE, "root").join()).hasMessageContaining("being repaired");
+            s3.slow.isLocal = true;
+        }
         start(FILE, "root").join();
         s3.reactor.advance(Duration.ofMinutes(1));
         assertThat(status("root", "GET", "/photos")).isEqualTo(404);

@@ -65,6 +65,9 @@ public final class SlowStore implements GatewayStore {
 
     public boolean isWritable = true;
 
+    /** Whether the store claims to be the directory of a standalone gateway. */
+    public boolean isLocal;
+
     public SlowStore(GatewayStore store) {
         this.store = store;
     }
@@ -204,6 +207,11 @@ public final class SlowStore implements GatewayStore {
     @Override
     public CacheInvalidationChannel notices() {
         return store.notices();
+    }
+
+    @Override
+    public boolean isLocal() {
+        return isLocal;
     }
 
     @Override

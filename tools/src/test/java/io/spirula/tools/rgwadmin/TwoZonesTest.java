@@ -23,8 +23,11 @@ import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.SyncStatus;
 import io.spirula.rgw.zone.ZoneConfigStore;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.net.ConnectException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -34,6 +37,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -151,6 +155,13 @@ class TwoZonesTest {
         run(west, commands.split(";"));
         assertThat(answer(west, "sync status")).contains("zone is master");
         assertThat(answer(west, "user list")).contains("late");
+    }
+
+    @Test
+    void onlyTheMasterZoneIsProvisioned(@TempDir Path temp) throws IOException {
+        String command = "provision --infile=" + Files.writeString(temp.resolve("s3.yaml"), "users: {late: }");
+        assertThat(answer(west, command)).contains("master zone").endsWith("= 22");
+        assertThat(answer(east, command)).isEqualTo("user late: create\nmade 1 change\n= 0");
     }
 
     @Test
