@@ -130,6 +130,9 @@ record YamlNode(String name, Origin origin, Value value) {
             if (!member.name.matches("[A-Za-z][A-Za-z0-9]*")) {
                 throw member.origin.mistake("unknown key in " + name);
             } else if (member.value instanceof Sequence(List<YamlNode> items)) {
+                if (items.isEmpty()) {
+                    throw member.mistake("needs a value");
+                }
                 items.forEach(item -> children.add(item.toXml(member.name.replaceFirst("s$", ""))));
             } else {
                 children.add(member.toXml(member.name));

@@ -50,6 +50,12 @@ class ProvisionFileTest {
             buckets:;  abc:;    lifecycle:;    - Status: Enabled | f:4: ID needs a value
             buckets:;  abc:;    lifecycle:;    - ID: a;      Status: Enabled;      Expiration: {Day: 1} | f:4: The gateway does not support Day in Expiration
             buckets:;  abc:;    lifecycle:;    - ID: a;      Status: Enabled;      Filter:;        Prefix:;      Expiration: {Days: 1} | f:7: Prefix needs a value
+            buckets:;  abc:;    lifecycle:;    - {ID: a, Status: Enabled, Filter: logs/, Expiration: {Days: 1}} | f:4:
+            buckets:;  abc:;    lifecycle:;    - {ID: a, Status: Enabled, Filter: {And: logs/}, Expiration: {Days: 1}} | f:4:
+            buckets:;  abc:;    lifecycle:;    - {ID: a, Status: Enabled, Filter: {Prefix: []}, Expiration: {Days: 1}} | f:4: Prefix needs a value
+            policies:;  p: {Statement: {Effect: Allow, Action: "*", Resource: "*", Condition: }} | f:2:
+            policies:;  p: {Statement: {Effect: Allow, Action: "*", Resource: "*", Condition: {IpAddress: }}} | f:2:
+            policies:;  p: {Statement: {Effect: Allow, Action: "*", Resource: "*", Condition: {StringNotLike: {"s3:prefix": }}}} | f:2:
             buckets:;  abc:;    cors:;    - &r {ID: a, AllowedOrigins: [x], AllowedMethods: [GET]};    - *r | f:5: each CORS rule needs an ID
             buckets:;  abc:;    policy: {Statement: {Effect: Allow, Principal: "*", Action: "s3:*", Resource: "arn:aws:s3:::other"}} | f:3:
             policies:;  p:;    Statement:;    - {Effect: Deny, Action: "*", Resource: "*"};    - {Effect: Alow, Action: "*", Resource: "*"} | f:5:
