@@ -58,6 +58,12 @@ public final class Authenticator {
         this.clock = clock;
     }
 
+    /** Fails with NotImplemented if a request is signed for a service of AWS that the gateway lacks. */
+    public static void requireOwnService(Request request) {
+        String header = request.headers().get("authorization");
+        CredentialScope.requireOwnService(header != null ? header : request.query().get("X-Amz-Credential", ""));
+    }
+
     /**
      * Checks a request's signature. Fails with an {@link S3Exception} if it is not valid.
      *

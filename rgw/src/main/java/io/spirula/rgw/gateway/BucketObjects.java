@@ -432,7 +432,7 @@ public final class BucketObjects {
 
     /** Returns the multipart uploads of this bucket. */
     public MultipartUploads uploads() {
-        return new MultipartUploads(this, index);
+        return new MultipartUploads(this, bucket.id(), index);
     }
 
     /** Returns the bucket's usage. */

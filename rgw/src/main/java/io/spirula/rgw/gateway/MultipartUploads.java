@@ -22,6 +22,7 @@ import io.spirula.rgw.store.TableSection;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -30,6 +31,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,13 +42,18 @@ public final class MultipartUploads {
     /** The largest part number. */
     public static final int MAX_PARTS = 10_000;
 
+    /** The length of the random part of an upload's ID. */
+    private static final int RANDOM_DIGITS = 24;
+
     private final BucketObjects objects;
+    private final String bucketId;
     private final BucketIndex index;
     private final Table table;
     private final IdGenerator names;
 
-    MultipartUploads(BucketObjects objects, BucketIndex index) {
+    MultipartUploads(BucketObjects objects, String bucketId, BucketIndex index) {
         this.objects = objects;
+        this.bucketId = bucketId;
         this.index = index;
         table = index.table();
         names = index.names();
@@ -74,7 +81,7 @@ public final class MultipartUploads {
      */
     public CompletableFuture<MultipartUpload> start(Bytes key, NewObjectMetadata draft, String initiator) {
         MultipartUpload upload = new MultipartUpload(
-                names.unique(),
+                withCheckDigits(key, names.unique()),
                 initiator,
                 names.now(),
                 draft.owner(),
@@ -90,6 +97,22 @@ public final class MultipartUploads {
                     return index.commit(change);
                 })
                 .thenApply(x -> upload);
+    }
+
+    /**
+     * Returns whether an ID is one that {@link #start} gives to the uploads of a key in this bucket. The store keeps no
+     * record of an upload that has ended, so the ID ends with a checksum. The IDs of release 0.1 have none.
+     */
+    public boolean hasIssued(Bytes key, String id) {
+        return id.length() > RANDOM_DIGITS && id.equals(withCheckDigits(key, id));
+    }
+
+    private String withCheckDigits(Bytes key, String id) {
+        String random = id.substring(0, RANDOM_DIGITS);
+        CRC32C checksum = new CRC32C();
+        checksum.update(Bytes.of(random + bucketId).toArray());
+        checksum.update(key.toArray());
+        return random + HexFormat.of().toHexDigits((int) checksum.getValue());
     }
 
     /** Returns an upload. Fails with NoSuchUpload if it does not exist. */

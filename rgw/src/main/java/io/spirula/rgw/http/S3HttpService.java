@@ -4,6 +4,7 @@ import io.spirula.common.http.HttpFault;
 import io.spirula.common.http.HttpService;
 import io.spirula.common.http.IncomingRequest;
 import io.spirula.common.http.message.Response;
+import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
@@ -16,14 +17,16 @@ public record S3HttpService(HttpHandler handler) implements HttpService {
     @Override
     public CompletableFuture<Response> serve(IncomingRequest incoming) {
         try {
+            String query = UriEncoding.toAscii(incoming.query());
             CompletableFuture<Response> response = handler.handle(new Request(
                     incoming.method(),
                     UriEncoding.toAscii(incoming.path()),
-                    UriEncoding.toAscii(incoming.query()),
+                    query,
+                    new QueryParameters(query),
                     incoming.headers(),
                     incoming.body(),
                     incoming.peer(),
-                    incoming.secure()));
+                    incoming.tlsVersion()));
             String tenant = incoming.headers().get(Request.SENDER);
             if (tenant != null) {
                 incoming.sender().assignTo(tenant);

@@ -2,6 +2,7 @@ package io.spirula.rgw.message;
 
 import io.spirula.common.http.message.Headers;
 import io.spirula.common.stream.ByteSource;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An HTTP request with a streaming body.
@@ -10,7 +11,7 @@ import io.spirula.common.stream.ByteSource;
  * @param rawQuery the query as it was sent, without the question mark
  * @param body the body as it was sent, after HTTP's own chunks were removed
  * @param peer the client's address
- * @param secure whether the request came over TLS
+ * @param tlsVersion the version of TLS over which the request came, such as 1.3; null without TLS
  */
 public record Request(
         String method,
@@ -20,7 +21,10 @@ public record Request(
         Headers headers,
         ByteSource body,
         String peer,
-        boolean secure) {
+        @Nullable String tlsVersion) {
+    /** The version that counts if the gateway does not know the true one, as behind a proxy: the lowest. */
+    public static final String UNKNOWN_TLS_VERSION = "1.0";
+
     /**
      * The pseudo-header in which the handler reports the authenticated user or account to the front end. Clients cannot
      * send this name.
@@ -35,7 +39,12 @@ public record Request(
             ByteSource body,
             String peer,
             boolean secure) {
-        this(method, path, rawQuery, new QueryParameters(rawQuery), headers, body, peer, secure);
+        this(method, path, rawQuery, new QueryParameters(rawQuery), headers, body, peer, secure ? UNKNOWN_TLS_VERSION : null);
+    }
+
+    /** Returns whether the request came over TLS. */
+    public boolean secure() {
+        return tlsVersion != null;
     }
 
     /** Estimates the memory in bytes of the parsed request line and headers, including their decoded copies. */
@@ -56,16 +65,16 @@ public record Request(
 
     /** Returns the URL to which the request was sent, without its query. */
     public String url() {
-        return (secure ? "https://" : "http://") + headers.get("host", "") + path;
+        return (secure() ? "https://" : "http://") + headers.get("host", "") + path;
     }
 
     /** Returns the same request with another body. */
     public Request withBody(ByteSource other) {
-        return new Request(method, path, rawQuery, query, headers, other, peer, secure);
+        return new Request(method, path, rawQuery, query, headers, other, peer, tlsVersion);
     }
 
     /** Returns the same request with other headers. */
     public Request withHeaders(Headers other) {
-        return new Request(method, path, rawQuery, query, other, body, peer, secure);
+        return new Request(method, path, rawQuery, query, other, body, peer, tlsVersion);
     }
 }

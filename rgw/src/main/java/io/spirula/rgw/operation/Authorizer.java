@@ -95,7 +95,9 @@ public final class Authorizer {
     /** Returns the error for a role that does not trust the sender, or does not exist. */
     public static S3Exception notTrusted(RequestContext call, Arn role) {
         String action = call.authorization().declared().name();
-        return S3Error.ACCESS_DENIED.exception("The sender is not authorized to perform " + action + " on " + role);
+        return S3Error.ACCESS_DENIED.exception("The sender is not authorized to perform " + action + " on " + role
+                + ". The role must exist and trust the sender. For a session without a role, send no RoleArn, or one"
+                + " outside of AWS such as arn:minio:iam:::role/none.");
     }
 
     /** Fails if the bucket's owner is suspended, unless an administrator sends the request. */

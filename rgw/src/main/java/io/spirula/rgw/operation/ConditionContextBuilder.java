@@ -61,18 +61,29 @@ public final class ConditionContextBuilder {
         return context;
     }
 
-    /** Returns the condition keys for the use of a KMS key with an encryption context. */
+    /**
+     * Returns the condition keys for the use of a KMS key with an encryption context. On AWS, S3 calls KMS for the
+     * client, and policies test for that with {@code kms:ViaService}.
+     */
     static ConditionContext ofKms(RequestContext call, Map<String, String> pairs) {
         return ConditionContext.lazy(call.budget(), context -> {
-            addCommon(context, call);
+            addOfRequest(context, call);
+            context.add("aws:ViaAWSService", "true")
+                    .add("kms:ViaService", "s3." + call.gateway().region() + ".amazonaws.com")
+                    .add("kms:CallerAccount", call.caller().accountOrTenant());
             pairs.forEach((name, value) ->
                     context.add("kms:EncryptionContext:" + name, value).add("kms:EncryptionContextKeys", name));
         });
     }
 
     private static void addCommon(ConditionContext context, RequestContext call) {
+        addOfRequest(context.add("aws:ViaAWSService", "false"), call);
+    }
+
+    private static void addOfRequest(ConditionContext context, RequestContext call) {
         context.add("aws:SourceIp", call.request().peer())
                 .add("aws:SecureTransport", Boolean.toString(call.request().secure()))
+                .add("s3:TlsVersion", call.request().tlsVersion())
                 .add("aws:CurrentTime", call.gateway().clock().now().toString())
                 .add("aws:EpochTime", Long.toString(call.gateway().clock().now().getEpochSecond()));
         Headers headers = call.headers();

@@ -30,18 +30,21 @@ final class ConditionKeys {
             (?!aws:|iam:|s3:|sns:|sts:)[^:]+:.+
             """);
 
-    private static final Pattern NEW = anyOf("aws:TokenIssueTime kms:EncryptionContext(Keys|:.+)");
+    private static final Pattern NEW = anyOf("""
+            aws:(TokenIssueTime|ViaAWSService) kms:(CallerAccount|EncryptionContext(Keys|:.+)|ViaService)
+            s3:TlsVersion sts:TransitiveTagKeys
+            """);
 
     /** The other global keys and keys of S3 in AWS's reference, and all keys of other services. */
     private static final Pattern UNSUPPORTED = anyOf("""
             aws:(AssumedRoot|CalledVia(AWSMCP|First|Last)?|ChatbotSourceArn|Ec2InstanceSource(PrivateIPv4|Vpc))
             aws:(FederatedProvider|IsMcpServiceAction|MultiFactorAuth(Age|Present)|PrincipalServiceName(sList)?)
             aws:(Principal|Resource|Source|Vpce)Org(ID|Paths) aws:(RequestedRegion|(Request|Resource)Tag/.+|TagKeys)
-            aws:Source(Identity|Owner|Vpc|VpcArn|Vpce) aws:(ViaAWS(MCP)?Service|VpcSourceIp|VpceAccount)
+            aws:Source(Identity|Owner|Vpc|VpcArn|Vpce) aws:(ViaAWSMCPService|VpcSourceIp|VpceAccount)
             s3:AccessGrant(Scope|sInstanceArn|sLocationScope) s3:AccessPoint(NetworkOrigin|Tag/.+) s3:BucketTag/.+
             s3:DataAccessPoint(Account|Arn) s3:(Existing|Request)Job(Operation|Priority) s3:JobSuspendedCause
             s3:(annotation-prefix|deliverySourceArn|destinationRegion|InventoryAccessibleOptionalFields)
-            s3:(isReplicationPauseRequest|LocationConstraint|logType|max-annotation-results|TlsVersion)
+            s3:(isReplicationPauseRequest|LocationConstraint|logType|max-annotation-results)
             s3:(object-lock-event-hold(-duration-days)?|resourceArnBeingAuthorized)
             (?!aws:|s3:)[^:\\s]+:.+
             """);

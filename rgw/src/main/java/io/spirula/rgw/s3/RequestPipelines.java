@@ -2,6 +2,7 @@ package io.spirula.rgw.s3;
 
 import io.spirula.common.http.message.Response;
 import io.spirula.rgw.admin.rest.AdminApi;
+import io.spirula.rgw.auth.Authenticator;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.operation.GatewayApi;
 import java.util.List;
@@ -94,6 +95,7 @@ final class RequestPipelines {
         if (!targetParser.bucketOfWebsite(request).isEmpty()) {
             return website.run(exchange);
         }
+        Authenticator.requireOwnService(request); // The path of such a request names no bucket.
         exchange.with(targetParser.target(request, ""));
         if (Routes.isForm(request, exchange.target())) {
             return form.run(exchange);

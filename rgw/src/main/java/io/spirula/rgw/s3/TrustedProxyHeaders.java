@@ -61,7 +61,7 @@ public record TrustedProxyHeaders(boolean https, String addressHeader, List<IpNe
                 headers,
                 request.body(),
                 ADDRESS.matcher(address).matches() ? address : request.peer(),
-                request.secure() || https && usedTls(headers));
+                https && usedTls(headers) ? Request.UNKNOWN_TLS_VERSION : request.tlsVersion());
     }
 
     /**

@@ -43,7 +43,7 @@ class TlsCertificateTest {
                         new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0),
                         certificate,
                         HttpServer.Limits.DEFAULT,
-                        _ -> CompletableFuture.completedFuture(Response.of(202)))) {
+                        received -> CompletableFuture.completedFuture(Response.of(202).with("tls", "TLSv" + received.tlsVersion())))) {
             HttpRequest request = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + server.port()))
                     .timeout(Duration.ofMinutes(2))
                     .build();
@@ -54,6 +54,7 @@ class TlsCertificateTest {
                         .build()) {
                     HttpResponse<Void> response = client.send(request, HttpResponse.BodyHandlers.discarding());
                     assertThat(response.statusCode()).isEqualTo(202);
+                    assertThat(response.headers().firstValue("tls")).contains(protocol);
                     assertThat(response.sslSession().orElseThrow().getProtocol())
                             .isEqualTo(protocol);
                 }

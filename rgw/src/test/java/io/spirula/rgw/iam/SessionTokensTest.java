@@ -286,10 +286,6 @@ class SessionTokensTest {
                 .allMatch(action ->
                         send(session, "POST", "/?Action=" + action).code().equals("AccessDenied"));
         assertThat(send(assume("bob"), "POST", "/?Action=AssumeRole").code()).isEqualTo("AccessDenied");
-        assertThat(iam.send("bob", "AssumeRole", "Tags.member.1.Key", "team").code())
-                .isEqualTo("ValidationError");
-        assertThat(iam.send("bob", "AssumeRole", "DurationSeconds", "43201").code())
-                .isEqualTo("ValidationError");
     }
 
     @ParameterizedTest

@@ -314,8 +314,24 @@ class SseKmsTest {
                 .containsOnly(501);
     }
 
+    /** The first condition is that of Unity Catalog's session policies. */
     @ParameterizedTest
-    @CsvSource({"kms:Decrypt, true", "*:GenerateData*, true", "*, false"})
+    @CsvSource({
+        "kms:ViaService, s3.*.amazonaws.com, 200",
+        "kms:ViaService, ec2.*.amazonaws.com, 403",
+        "kms:CallerAccount, " + ACCOUNT1 + ", 200",
+        "kms:CallerAccount, " + ACCOUNT2 + ", 403",
+        "aws:ViaAWSService, true, 200"
+    })
+    void aKeyIsUsedThroughS3(String name, String value, int status) {
+        String anna = member();
+        String condition = "[{\"Condition\":{\"StringLike\":{\"%s\":\"%s\"}},".formatted(name, value);
+        grant("kms", policy("Allow", "kms:*", "*").replace("[{", condition));
+        assertThat(put(anna, "/one/a", OWN).status()).isEqualTo(status);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"kms:Decrypt, true", "sts:SetSourceIdentity, true", "s3:PutMetricsConfiguration, true", "*:GenerateData*, true", "*, false"})
     void policiesThatTheOldReleaseCannotParseWaitForTheFinalization(String action, boolean isRefused) {
         member();
         s3.slow.excludesOldRelease = false;

@@ -351,14 +351,16 @@ class WebIdentityTest {
         "id.example/realm:app_id, s3, 200",
         "id.example/realm:groups, b, 200",
         "aws:RequestTag/team, blue, 200",
-        "aws:RequestTag/team, red, 403"
+        "aws:RequestTag/team, red, 403",
+        "sts:TransitiveTagKeys, team, 200"
     })
     void aTrustPolicySeesTheClaims(String conditionKey, String value, int status) throws ParseException {
+        iam.s3.gateway.keyRing().exists().join(); // A daemon creates the ring at its start.
         register("root1");
         createRole("root1", conditionKey, value);
         claim("""
                 "aud": ["account", "s3"], "groups": ["a", "b"],
-                "https://aws.amazon.com/tags": {"principal_tags": {"team": ["blue"]}}""");
+                "https://aws.amazon.com/tags": {"principal_tags": {"team": ["blue"]}, "transitive_tag_keys": ["team"]}""");
 
         assertThat(exchange(token(), "RoleArn", ROLE).status()).isEqualTo(status);
     }

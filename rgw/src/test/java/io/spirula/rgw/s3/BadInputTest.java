@@ -293,6 +293,26 @@ class BadInputTest {
         assertThat(s3.send("PUT", path).status()).isEqualTo(200);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "s3tables, GET, /buckets",
+        "s3vectors, POST, /ListVectorBuckets",
+        "kms, POST, /",
+        "s3express, GET, /bucket?session",
+        "s3-object-lambda, POST, /WriteGetObjectResponse",
+        "glue, GET, /iceberg/v1/config"
+    })
+    void aRequestForAnotherServiceIsNotImplemented(String service, String method, String target) {
+        String credential = "alice/20260301/us-east-1/" + service + "/aws4_request";
+        String header = "AWS4-HMAC-SHA256 Credential=" + credential + ", SignedHeaders=host, Signature=00";
+        String presigned = target + (target.contains("?") ? "&" : "?") + "X-Amz-Credential=" + credential;
+        for (var answer : List.of(
+                s3.sendAs("", method, target, "{}", "authorization", header), s3.sendAs("", method, presigned, "{}"))) {
+            assertThat(answer.status()).isEqualTo(501);
+            assertThat(answer.body()).contains("service " + service);
+        }
+    }
+
     @Test
     void emptyParametersOfAListOfBucketsSelectAll() {
         assertThat(s3.send("GET", "/?continuation-token=&max-buckets=10000&prefix=")

@@ -42,6 +42,34 @@ class MultipartTest {
                 "alice", "POST", upload, "<CompleteMultipartUpload>" + parts + "</CompleteMultipartUpload>", headers);
     }
 
+    /** Amazon S3 answers so for about a day, and Hadoop's contract test of multipart uploads relies on it. */
+    @Test
+    void anUploadThatHasEndedCanBeAbortedAgain() {
+        start();
+        assertThat(List.of(s3.send("DELETE", upload), s3.send("DELETE", upload))).extracting(Answer::status).containsOnly(204);
+        assertThat(s3.send("GET", upload).code()).isEqualTo("NoSuchUpload");
+        start();
+        part(1, "hello");
+        complete();
+        assertThat(s3.send("DELETE", upload).status()).isEqualTo(204);
+        assertThat(s3.send("GET", "/bucket/a").body()).isEqualTo("hello");
+        assertThat(s3.sendAs("bob", "DELETE", upload, "").status()).isEqualTo(403);
+    }
+
+    @Test
+    void anUploadThatAKeyNeverHadCannotBeAborted() {
+        start();
+        s3.send("PUT", "/other");
+        for (String wrong : List.of(
+                upload.replace("/a?", "/b?"),
+                upload.replace("/bucket/", "/other/"),
+                upload + "0",
+                "/bucket/a?uploadId=" + "0".repeat(32),
+                "/bucket/a?uploadId=1")) {
+            assertThat(s3.send("DELETE", wrong).code()).as(wrong).isEqualTo("NoSuchUpload");
+        }
+    }
+
     @Test
     void anEmptyLastPartIsReadAsEmpty() {
         start();

@@ -60,6 +60,12 @@ class OpsLogTest {
     }
 
     @Test
+    void theTagsOfASessionAreLogged() {
+        s3.sendAs("alice", "POST", "/", "Action=AssumeRole&Tags.member.1.Key=table&Tags.member.1.Value=orders");
+        assertThat(lines.getLast()).contains("\"session_tags\":\"table=orders\"");
+    }
+
+    @Test
     void onlyTheLogNamesTheStatementThatDenies() throws IOException {
         s3.sendAs("alice", "PUT", "/photos?policy", """
                 {"Version": "2012-10-17", "Statement": [

@@ -36,6 +36,7 @@ class TrustedProxyHeadersTest {
         Request original = TrustedProxyHeaders.of(true, "HTTP_X_FORWARDED_FOR").original(request);
 
         assertThat(original.secure()).isEqualTo(secure);
+        assertThat(original.tlsVersion()).isEqualTo(secure ? "1.0" : null);
         assertThat(original.peer()).isEqualTo(peer);
         assertThat(TrustedProxyHeaders.of(false, "REMOTE_ADDR").original(request))
                 .isSameAs(request);

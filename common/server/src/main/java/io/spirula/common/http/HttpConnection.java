@@ -22,6 +22,7 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
@@ -453,8 +454,14 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
                 headers,
                 source,
                 NettyChannels.peer(channel),
-                secure,
+                secure ? tlsVersion(channel) : null,
                 sender));
+    }
+
+    /** Returns the negotiated version of TLS, such as 1.3. */
+    private static String tlsVersion(Channel channel) {
+        String protocol = channel.pipeline().get(SslHandler.class).engine().getSession().getProtocol();
+        return protocol.startsWith("TLSv1.") ? protocol.substring("TLSv".length()) : "1.0";
     }
 
     /** Returns whether the rest of a body can be read after the response. */

@@ -4,6 +4,7 @@ import io.spirula.common.env.Reactor;
 import io.spirula.common.http.message.Headers;
 import io.spirula.common.stream.ByteSource;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request whose head has arrived.
@@ -12,7 +13,7 @@ import java.time.Duration;
  * @param query the query likewise, without the question mark
  * @param body the body without HTTP's own chunks; the socket is read only on its demand
  * @param peer the client's IP address
- * @param secure whether the request came over TLS
+ * @param tlsVersion the version of TLS over which the request came, such as 1.3; null without TLS
  */
 public record IncomingRequest(
         String method,
@@ -21,8 +22,13 @@ public record IncomingRequest(
         Headers headers,
         ByteSource body,
         String peer,
-        boolean secure,
+        @Nullable String tlsVersion,
         Sender sender) {
+
+    /** Returns whether the request came over TLS. */
+    public boolean secure() {
+        return tlsVersion != null;
+    }
 
     /** The connection of a request. */
     public interface Sender {

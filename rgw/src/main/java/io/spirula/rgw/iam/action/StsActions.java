@@ -25,7 +25,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -39,7 +38,6 @@ final class StsActions {
     private static final int USUAL_SECONDS = 3600;
     private static final int MAX_TOKEN_SECONDS = (int) SessionLineage.MAX_LIFETIME.toSeconds();
     static final int MAX_SESSION_NAME = 64;
-    static final int MAX_SECONDS_WITHOUT_ROLE = 43_200;
     private static final int MAX_POLICY = 2048;
     static final int MAX_TAGS = 50;
     private static final Right CALLER_IDENTITY = new Right.OfEveryUser("sts:GetCallerIdentity");
@@ -91,13 +89,11 @@ final class StsActions {
     private static CompletableFuture<Response> assumeRole(IamRequest request) {
         User user = user(request);
         request.call().require(Right.Only.ABLE_TO_CHAIN_SESSIONS);
-        SortedMap<String, String> tags = request.tags(MAX_TAGS);
-        S3Error.NOT_IMPLEMENTED.throwUnless(
-                request.list("TransitiveTagKeys", "").isEmpty(), "Sessions cannot pass their tags on.");
+        SessionTags tags = SessionTags.of(request.tags(MAX_TAGS), request.list("TransitiveTagKeys", ""))
+                .inheriting(request.caller().session());
         Arn arn = roleArn(request);
         if (arn == null) {
-            S3Error.VALIDATION_ERROR.throwUnless(tags.isEmpty(), "A session without a role cannot have tags.");
-            return assumeOwnRights(request, user);
+            return assumeOwnRights(request, user, tags);
         }
         String session = request.name("RoleSessionName", MAX_SESSION_NAME);
         return role(request, arn).thenCompose(role -> {
@@ -114,11 +110,18 @@ final class StsActions {
         });
     }
 
-    /** Starts a session with the sender's own rights, as MinIO's AssumeRole does. */
-    private static CompletableFuture<Response> assumeOwnRights(IamRequest request, User user) {
+    /**
+     * Starts a session with the sender's own rights, as MinIO's AssumeRole does. The tags only go to the ops log: no
+     * trust policy limits them, so a user could gain the rights that policies give to {@code aws:PrincipalTag}.
+     */
+    private static CompletableFuture<Response> assumeOwnRights(IamRequest request, User user, SessionTags tags) {
         request.call().require(new Right.OwnSession(Action.ASSUME_ROLE, UserActions.arn(user)));
         request.call().require(new Right.OwnSession(Action.GET_SESSION_TOKEN, UserActions.arn(user)));
-        int seconds = seconds(request, MAX_SECONDS_WITHOUT_ROLE);
+        if (!tags.values().isEmpty()) {
+            request.call().require(new Right.OwnSession(Action.TAG_SESSION, UserActions.arn(user)));
+            tags.log(request);
+        }
+        int seconds = seconds(request, MAX_TOKEN_SECONDS);
         return withoutRole(request, request.owner(), request.caller().policyTenant())
                 .thenCompose(assumed -> answer(
                         request,
@@ -131,30 +134,35 @@ final class StsActions {
             IamRequest request,
             @Nullable Identity webIdentity,
             Role role,
-            SortedMap<String, String> tags,
+            SessionTags tags,
             ConditionContext context) {
         context.add("sts:RoleSessionName", request.get("RoleSessionName", ""));
-        tags.forEach((key, value) -> context.add("aws:RequestTag/" + key, value).add("aws:TagKeys", key));
+        tags.values().forEach((key, value) -> context.add("aws:RequestTag/" + key, value).add("aws:TagKeys", key));
+        tags.transitive().forEach(key -> context.add("sts:TransitiveTagKeys", key));
         role.tags()
                 .forEach((key, value) ->
                         context.add("aws:ResourceTag/" + key, value).add("iam:ResourceTag/" + key, value));
         request.call().require(new Right.TrustedBy(request.action(), role, webIdentity, context));
-        if (!tags.isEmpty()) {
+        if (!tags.values().isEmpty()) {
             request.call().require(new Right.TrustedBy(Action.TAG_SESSION, role, webIdentity, context));
+            tags.log(request);
         }
     }
 
     static CompletableFuture<StsSession.AssumedRole> assumed(
-            IamRequest request, Role role, String session, SortedMap<String, String> tags) {
+            IamRequest request, Role role, String session, SessionTags tags) {
+        S3Error.NOT_IMPLEMENTED.throwUnless( // A gateway of release 0.1 would drop them from the next session.
+                tags.transitive().isEmpty() || request.gateway().keyRing().isKnownToExist(),
+                "Transitive tags need 'radosgw-admin upgrade finalize' in all zones.");
         return policies(request, role.owner(), role.account() == null ? role.tenant() : null)
-                .thenApply(policies -> new StsSession.AssumedRole(role.id(), session, policies, tags));
+                .thenApply(policies -> new StsSession.AssumedRole(role.id(), session, policies, tags.values(), tags.transitive()));
     }
 
     static CompletableFuture<StsSession.AssumedRole> withoutRole(
             IamRequest request, String owner, @Nullable String tenant) {
         return policies(request, owner, tenant)
                 .thenApply(policies ->
-                        new StsSession.AssumedRole(StsSession.AssumedRole.NO_ROLE, "", policies, new TreeMap<>()));
+                        new StsSession.AssumedRole(StsSession.AssumedRole.NO_ROLE, "", policies, new TreeMap<>(), List.of()));
     }
 
     /** Returns the policies that limit the session: the parameter Policy, and the ARNs in PolicyArns. */

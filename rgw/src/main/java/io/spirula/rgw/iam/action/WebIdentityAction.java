@@ -26,6 +26,7 @@ import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.policy.ConditionContext;
 import io.spirula.rgw.policy.Identity;
 import io.spirula.rgw.xml.XmlWriter;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,7 @@ public record WebIdentityAction(IssuerCache issuers, Executor reactor, BiFunctio
     /** The setting of a user that stands for a web identity. Its value is the issuer and the subject. */
     private static final String IDENTITY = "web-identity";
 
+    private static final int MAX_SECONDS_WITHOUT_ROLE = 43_200;
     private static final String TAGS_CLAIM = "https://aws.amazon.com/tags";
 
     CompletableFuture<Response> run(IamRequest request) {
@@ -94,7 +96,7 @@ public record WebIdentityAction(IssuerCache issuers, Executor reactor, BiFunctio
     }
 
     private CompletableFuture<Response> startWithoutRole(IamRequest request, OidcClaims claims, List<String> arns) {
-        int seconds = StsActions.seconds(request, StsActions.MAX_SECONDS_WITHOUT_ROLE);
+        int seconds = StsActions.seconds(request, MAX_SECONDS_WITHOUT_ROLE);
         SortedMap<String, String> keys = new TreeMap<>();
         Stream.of("sub", "email", "preferred_username")
                 .filter(name -> !claims.text(name).isEmpty())
@@ -142,7 +144,7 @@ public record WebIdentityAction(IssuerCache issuers, Executor reactor, BiFunctio
         ConditionContext context = ConditionContextBuilder.of(request.call());
         values.forEach((name, value) ->
                 OidcClaims.texts(value).forEach(text -> context.add(provider.name() + ":" + name, text)));
-        SortedMap<String, String> tags = tags(claims);
+        SessionTags tags = tags(claims);
         Identity identity = new Identity.WebIdentity(provider.name());
         request.call().authorization().logDetail("subject", claims.subject());
         StsActions.requireTrust(request, identity, role, tags, context);
@@ -164,16 +166,15 @@ public record WebIdentityAction(IssuerCache issuers, Executor reactor, BiFunctio
     }
 
     /** Returns the session tags in a token. AWS has an object in their claim, and Ceph an array of such objects. */
-    private static SortedMap<String, String> tags(OidcClaims claims) {
+    private static SessionTags tags(OidcClaims claims) {
         Object claim = claims.values().getOrDefault(TAGS_CLAIM, List.of());
         SortedMap<String, String> tags = new TreeMap<>();
+        List<String> transitive = new ArrayList<>();
         for (Object part : claim instanceof List<?> parts ? parts : List.of(claim)) {
             if (!(part instanceof Map<?, ?> object && object.get("principal_tags") instanceof Map<?, ?> given)) {
                 throw OidcException.invalid("The token's claim " + TAGS_CLAIM + " has no principal_tags.");
             }
-            S3Error.NOT_IMPLEMENTED.throwUnless(
-                    OidcClaims.texts(object.get("transitive_tag_keys")).isEmpty(),
-                    "Sessions cannot pass their tags on.");
+            transitive.addAll(OidcClaims.texts(object.get("transitive_tag_keys")));
             given.forEach((key, value) -> {
                 List<String> texts = OidcClaims.texts(value);
                 S3Error.INVALID_IDENTITY_TOKEN.throwUnless(texts.size() == 1, "A session tag must have one value.");
@@ -181,7 +182,7 @@ public record WebIdentityAction(IssuerCache issuers, Executor reactor, BiFunctio
             });
         }
         S3Error.PACKED_POLICY_TOO_LARGE.throwIf(tags.size() > StsActions.MAX_TAGS, "The token has too many tags.");
-        return tags;
+        return SessionTags.of(tags, transitive);
     }
 
     private static XmlWriter write(XmlWriter xml, OidcClaims claims, String audience) {

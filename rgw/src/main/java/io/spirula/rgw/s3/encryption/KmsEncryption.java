@@ -27,6 +27,7 @@ import io.spirula.rgw.policy.Arn;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -43,10 +44,17 @@ record KmsEncryption(String id, @Nullable KmsKeyName master, boolean isShared, S
     /** Resolves the master key of a new version. Fails with InvalidArgument if S3 cannot use a key with this ID. */
     static KmsEncryption ofNew(EncryptionSettings settings, String given, String context, boolean hasBucketKey) {
         String id = KmsKeyName.isDefaultAlias(given) ? Objects.requireNonNullElse(settings.defaultKey(), given) : given;
-        if (settings.kms() == null) {
-            return new KmsEncryption(id, null, false, context, hasBucketKey);
-        }
+        Set<String> testKeys = settings.keys().keys().keySet();
+        S3Error.INVALID_ARGUMENT.throwIf(
+                KmsKeyName.isDefaultAlias(given) && settings.defaultKey() == null && !testKeys.contains(id),
+                "The request names no key in x-amz-server-side-encryption-aws-kms-key-id, and the gateway has no"
+                        + " default key (rgw_crypt_s3_kms_default_key_id).");
         KmsKeyName master = KmsKeyName.parse(id);
+        if (settings.kms() == null) {
+            // Release 0.1 finds a test key only by its name, so the version stores the name in place of an ARN.
+            String name = master == null || testKeys.contains(id) || !testKeys.contains(master.name()) ? id : master.name();
+            return new KmsEncryption(name, null, false, context, hasBucketKey);
+        }
         if (master == null || settings.wrappingKey().usesVaultKey(master.name())) {
             throw missing(id);
         }

@@ -47,10 +47,14 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
         String masterKey = call.headers().get(MASTER_KEY);
         CustomerKey customer = CustomerKey.of(call, CustomerKey.HEADERS);
         String context = call.headers().get(EncryptionContext.HEADER, "");
-        boolean known = KMS.equals(algorithm) || masterKey == null && (algorithm == null || algorithm.equals(AES256));
-        if (!known || customer != null && (algorithm != null || !context.isEmpty())) {
-            throw S3Error.INVALID_ARGUMENT.exception("The headers for server-side encryption do not fit together.");
-        }
+        S3Error.INVALID_ARGUMENT.throwUnless(
+                algorithm == null || algorithm.equals(AES256) || algorithm.equals(KMS),
+                "The header " + HEADER + " must be AES256 or aws:kms.");
+        S3Error.INVALID_ARGUMENT.throwIf(
+                masterKey != null && !KMS.equals(algorithm), "The header " + MASTER_KEY + " needs aws:kms.");
+        S3Error.INVALID_ARGUMENT.throwIf(
+                customer != null && (algorithm != null || !context.isEmpty()),
+                "A customer's key excludes the header " + HEADER + " and an encryption context.");
         if (customer != null) {
             BucketEncryption.requireCustomerKeysAllowed(call.bucket());
             DataKey key = call.gateway().newDataKey();

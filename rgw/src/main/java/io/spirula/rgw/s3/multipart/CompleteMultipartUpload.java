@@ -54,11 +54,11 @@ public final class CompleteMultipartUpload implements S3Operation {
 
     /**
      * Verifies the SSE-C key of a CompleteMultipartUpload request. As on S3, the request may omit the key unless the
-     * parts have checksums.
+     * upload was created with a checksum algorithm. Checksums that an SDK has added to the parts do not count.
      */
-    private static void checkKey(RequestContext call, MultipartUpload upload, List<UploadedPart> parts) {
+    private static void checkKey(RequestContext call, MultipartUpload upload) {
         if (ServerSideEncryption.isRequested(call.headers())
-                || parts.stream().anyMatch(part -> !part.checksums().isEmpty())) {
+                || MultipartChecksumKind.of(upload).algorithm() != null) {
             ServerSideEncryption.checkCustomerKey(call, upload);
         }
     }
@@ -101,7 +101,7 @@ public final class CompleteMultipartUpload implements S3Operation {
      */
     private static Map<String, String> attributes(
             RequestContext call, MultipartUpload upload, List<UploadedPart> parts) {
-        checkKey(call, upload, parts);
+        checkKey(call, upload);
         checkSize(call.headers(), parts);
         ObjectChecksum joined = MultipartChecksumKind.of(upload).verified(call.headers(), parts);
         Map<String, String> attributes = new TreeMap<>();

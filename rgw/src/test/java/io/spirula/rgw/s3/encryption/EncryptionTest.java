@@ -178,11 +178,14 @@ class EncryptionTest {
                 .isEqualTo("InvalidRequest");
     }
 
-    @Test
-    void partsWithChecksumsAreJoinedOnlyWithTheKey() {
+    /** Current SDKs add a CRC32 to each part, also if the upload has no algorithm, as with Iceberg's S3FileIO. */
+    @ParameterizedTest
+    @CsvSource({"true, 400", "false, 200"})
+    void theCompletionNeedsTheKeyOnlyIfTheUploadHasAChecksumAlgorithm(boolean hasAlgorithm, int status) {
         String[] key = customer('k');
+        String[] wishes = hasAlgorithm ? and(key, "x-amz-checksum-algorithm", "CRC32") : key;
         String target = "/bucket/a?uploadId="
-                + s3.send("POST", "/bucket/a?uploads", key)
+                + s3.send("POST", "/bucket/a?uploads", wishes)
                         .xml("InitiateMultipartUploadResult")
                         .required("UploadId");
         String etag = s3.sendAs(
@@ -191,8 +194,27 @@ class EncryptionTest {
                 .get("etag");
         String parts = "<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>" + etag
                 + "</ETag></Part></CompleteMultipartUpload>";
-        assertThat(s3.sendAs("alice", "POST", target, parts).code()).isEqualTo("InvalidRequest");
+        assertThat(s3.sendAs("alice", "POST", target, parts, customer('x')).status()).isEqualTo(400);
+        assertThat(s3.sendAs("alice", "POST", target, parts).status()).isEqualTo(status);
         assertThat(s3.sendAs("alice", "POST", target, parts, key).status()).isEqualTo(200);
+        assertThat(s3.send("GET", "/bucket/a", key).body()).isEqualTo("hello");
+        assertThat(s3.send("GET", "/bucket/a").status()).isEqualTo(400);
+    }
+
+    @Test
+    void aRefusalNamesTheHeaderThatIsMissingOrWrong() {
+        assertThat(put("a", "hello", SSE, "aws:kms").body()).contains(KMS_KEY, "no default key");
+        assertThat(put("a", "hello", KMS_KEY, "kms-key").body()).contains(KMS_KEY + " needs aws:kms");
+        assertThat(put("a", "hello", SSE, "aws:kms:dsse").body()).contains("must be AES256 or aws:kms");
+        assertThat(put("a", "hello", and(customer('k'), SSE, "AES256")).body()).contains("key excludes");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"arn:aws:kms:us-east-1::key/kms-key", "alias/kms-key"})
+    void aTestKeyIsFoundByItsArn(String id) {
+        assertThat(put("a", "hello", SSE, "aws:kms", KMS_KEY, id).status()).isEqualTo(200);
+        assertThat(s3.send("GET", "/bucket/a").body()).isEqualTo("hello");
+        assertThat(put("a", "hello", SSE, "aws:kms", KMS_KEY, id + "2").status()).isEqualTo(400);
     }
 
     @Test
