@@ -31,6 +31,7 @@ public final class Tier {
         public static final String KAFKA = "kafka";
         public static final String KERNEL = "kernel";
         public static final String KUBERNETES = "kubernetes";
+        public static final String LAKE = "lake";
         public static final String LAUNCHERS = "launchers";
         public static final String LIMITS = "limits";
         public static final String METRICS = "metrics";

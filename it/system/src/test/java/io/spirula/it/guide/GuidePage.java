@@ -11,8 +11,6 @@ import java.util.regex.Pattern;
 
 /** A page of the documentation whose shell commands a test runs in its own directory. */
 public final class GuidePage {
-    private static final Pattern BLOCK = Pattern.compile("^```sh\\n(.*?)^```", Pattern.DOTALL | Pattern.MULTILINE);
-
     private final String page;
     private final Path directory;
 
@@ -24,9 +22,14 @@ public final class GuidePage {
 
     /** Returns the blocks of commands between a heading and the next one. */
     public List<String> blocks(String heading) {
+        return blocks(heading, "sh");
+    }
+
+    /** Returns the blocks in a language between a heading and the next one. */
+    List<String> blocks(String heading, String language) {
         String section = page.substring(page.indexOf("# " + heading + "\n"));
         int next = section.indexOf("\n## ");
-        return BLOCK.matcher(next < 0 ? section : section.substring(0, next))
+        return Pattern.compile("^```" + language + "\\n(.*?)^```", Pattern.DOTALL | Pattern.MULTILINE).matcher(next < 0 ? section : section.substring(0, next))
                 .results()
                 .map(block -> block.group(1))
                 .toList();

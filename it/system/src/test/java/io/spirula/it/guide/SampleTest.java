@@ -1,5 +1,6 @@
 package io.spirula.it.guide;
 
+import static io.spirula.it.guide.MavenProject.JDK;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.store.DirectoryTreeDeleter;
@@ -15,7 +16,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,9 +27,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @SystemTest
 @Tag(Tier.Nightly.RELEASE)
 class SampleTest {
-    private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
-    private static final Path JDK = Path.of(System.getProperty("java.home"));
-
     @TempDir
     Path temp;
 
@@ -68,33 +65,7 @@ class SampleTest {
 
     /** Runs a sample's tests, and returns Maven's output. */
     private String build(String project, Path jdk, String option) throws Exception {
-        Path log = temp.resolve("log");
-        ProcessBuilder maven = new ProcessBuilder(
-                        Path.of(System.getProperty("maven.home", "/usr"), "bin/mvn")
-                                .toString(),
-                        "-B",
-                        option,
-                        "-Dmaven.repo.local=" + repository(),
-                        "-f",
-                        ROOT.resolve(project).toString(),
-                        "test")
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile());
-        maven.environment().put("JAVA_HOME", jdk.toString());
-        // Another JDK may not know the certificate of a repository's mirror.
-        maven.environment()
-                .put(
-                        "MAVEN_OPTS",
-                        "-XX:TieredStopAtLevel=1 -Djavax.net.ssl.trustStore=" + JDK.resolve("lib/security/cacerts"));
-        Process process = maven.start();
-        try {
-            assertThat(process.waitFor(15, TimeUnit.MINUTES)).isTrue();
-            String said = Files.readString(log);
-            assertThat(process.exitValue()).as(said).isZero();
-            return said;
-        } finally {
-            process.destroyForcibly();
-        }
+        return new MavenProject(project, jdk).test(temp.resolve("log"), option, "-Dmaven.repo.local=" + repository());
     }
 
     /**
