@@ -61,7 +61,8 @@ public final class Authenticator {
     /** Fails with NotImplemented if a request is signed for a service of AWS that the gateway lacks. */
     public static void requireOwnService(Request request) {
         String header = request.headers().get("authorization");
-        CredentialScope.requireOwnService(header != null ? header : request.query().get("X-Amz-Credential", ""));
+        CredentialScope.requireOwnService(
+                header != null ? header : request.query().get("X-Amz-Credential", ""));
     }
 
     /**

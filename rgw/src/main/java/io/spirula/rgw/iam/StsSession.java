@@ -40,7 +40,12 @@ public record StsSession(
      * @param policies the policies that limit what the session may do, each a document or an ARN
      * @param transitive the keys of the tags that pass to the sessions that this one starts; null in tokens of 0.1.0
      */
-    public record AssumedRole(String id, String session, List<String> policies, SortedMap<String, String> tags, @Nullable List<String> transitive) {
+    public record AssumedRole(
+            String id,
+            String session,
+            List<String> policies,
+            SortedMap<String, String> tags,
+            @Nullable List<String> transitive) {
         /** The ID in a session that has the rights of its user, or of the policies that a token has named. */
         public static final String NO_ROLE = "";
     }

@@ -39,7 +39,15 @@ public record Request(
             ByteSource body,
             String peer,
             boolean secure) {
-        this(method, path, rawQuery, new QueryParameters(rawQuery), headers, body, peer, secure ? UNKNOWN_TLS_VERSION : null);
+        this(
+                method,
+                path,
+                rawQuery,
+                new QueryParameters(rawQuery),
+                headers,
+                body,
+                peer,
+                secure ? UNKNOWN_TLS_VERSION : null);
     }
 
     /** Returns whether the request came over TLS. */

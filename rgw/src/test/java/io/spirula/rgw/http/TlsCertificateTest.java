@@ -43,7 +43,8 @@ class TlsCertificateTest {
                         new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0),
                         certificate,
                         HttpServer.Limits.DEFAULT,
-                        received -> CompletableFuture.completedFuture(Response.of(202).with("tls", "TLSv" + received.tlsVersion())))) {
+                        received -> CompletableFuture.completedFuture(
+                                Response.of(202).with("tls", "TLSv" + received.tlsVersion())))) {
             HttpRequest request = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + server.port()))
                     .timeout(Duration.ofMinutes(2))
                     .build();

@@ -163,13 +163,22 @@ class BoundariesTest {
 
     /** The fixture's TLS is that of a proxy, whose version the gateway does not know. */
     @ParameterizedTest
-    @CsvSource({"s3:TlsVersion, NumericLessThan, 1.2, 403", "s3:TlsVersion, NumericLessThan, 1.0, 200", "aws:ViaAWSService, Bool, false, 403", "aws:ViaAWSService, Bool, true, 200"})
+    @CsvSource({
+        "s3:TlsVersion, NumericLessThan, 1.2, 403",
+        "s3:TlsVersion, NumericLessThan, 1.0, 200",
+        "aws:ViaAWSService, Bool, false, 403",
+        "aws:ViaAWSService, Bool, true, 200"
+    })
     void theKeysOfCommonGuardrailsHaveValues(String key, String operator, String value, int status) {
         s3.gateway.keyRing().exists().join(); // A daemon creates the ring at its start.
         s3.secure = true;
         s3.send("PUT", "/bucket");
         String more = "[{\"Principal\":\"*\",\"Condition\":{\"%s\":{\"%s\":%s}},".formatted(operator, key, value);
-        s3.sendAs("alice", "PUT", "/bucket?policy", IamFixture.policy("Deny", "s3:PutObject", "*").replace("[{", more));
+        s3.sendAs(
+                "alice",
+                "PUT",
+                "/bucket?policy",
+                IamFixture.policy("Deny", "s3:PutObject", "*").replace("[{", more));
 
         assertThat(s3.send("PUT", "/bucket/a").status()).isEqualTo(status);
     }

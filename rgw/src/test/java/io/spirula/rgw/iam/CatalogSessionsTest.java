@@ -5,10 +5,12 @@ import static io.spirula.rgw.iam.IamFixture.policy;
 import static io.spirula.rgw.iam.IamFixture.trust;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.s3.S3Fixture.Answer;
 import io.spirula.rgw.xml.XmlElement;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** AssumeRole as the catalogs of data platforms call it: with session tags, without a role, and for a whole day. */
@@ -107,6 +109,40 @@ class CatalogSessionsTest {
         assertThat(get(session, "/")).isEqualTo(200);
         s3.now = s3.now.plus(Duration.ofHours(1));
         assertThat(get(session, "/")).isEqualTo(400);
+    }
+
+    /** Users of other stores have reported denials here: RustFS's issue 1423, and SeaweedFS's issue 10287. */
+    @Test
+    void aSessionPurgesItsTableInABucketThatOnlyABucketPolicyOpens() {
+        s3.send("PUT", "/lake/table/file");
+        String open = policy("Allow", "s3:*", "arn:aws:s3:::lake/*");
+        s3.sendAs(
+                "alice",
+                "PUT",
+                "/lake?policy",
+                open.replace("[{", "[{\"Principal\":{\"AWS\":\"arn:aws:iam:::user/bob\"},"));
+        Credentials session = session(
+                bob, "&Policy=" + UriEncoding.encode(policy("Allow", "s3:DeleteObject", "arn:aws:s3:::lake/table/*")));
+
+        String keys = "<Delete><Object><Key>table/file</Key></Object><Object><Key>orders</Key></Object></Delete>";
+        XmlElement result = s3.sendAs(session.accessKey, "POST", "/lake?delete", keys, session.headers)
+                .xml("DeleteResult");
+
+        assertThat(child(result, "Deleted").required("Key")).isEqualTo("table/file");
+        assertThat(child(result, "Error").required("Key")).isEqualTo("orders");
+    }
+
+    /** MinIO's issue 8554 asks for this. */
+    @Test
+    void aPolicyCanConfineAssumeRoleToTheCatalogsHost() {
+        for (String host : List.of("192.0.2.7", "192.0.2.8")) {
+            String deny = policy("Deny", "sts:AssumeRole", "*")
+                    .replace("[{", "[{\"Condition\":{\"NotIpAddress\":{\"aws:SourceIp\":\"" + host + "\"}},");
+            iam.run("alice", "PutUserPolicy", "UserName", "bob", "PolicyName", "p", "PolicyDocument", deny);
+            assertThat(List.of(assume(bob, ""), assume(bob, ROLE)))
+                    .extracting(Answer::status)
+                    .containsOnly(host.endsWith("7") ? 200 : 403);
+        }
     }
 
     @Test

@@ -331,7 +331,13 @@ class SseKmsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"kms:Decrypt, true", "sts:SetSourceIdentity, true", "s3:PutMetricsConfiguration, true", "*:GenerateData*, true", "*, false"})
+    @CsvSource({
+        "kms:Decrypt, true",
+        "sts:SetSourceIdentity, true",
+        "s3:PutMetricsConfiguration, true",
+        "*:GenerateData*, true",
+        "*, false"
+    })
     void policiesThatTheOldReleaseCannotParseWaitForTheFinalization(String action, boolean isRefused) {
         member();
         s3.slow.excludesOldRelease = false;

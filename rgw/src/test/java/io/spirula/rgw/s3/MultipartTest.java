@@ -46,7 +46,9 @@ class MultipartTest {
     @Test
     void anUploadThatHasEndedCanBeAbortedAgain() {
         start();
-        assertThat(List.of(s3.send("DELETE", upload), s3.send("DELETE", upload))).extracting(Answer::status).containsOnly(204);
+        assertThat(List.of(s3.send("DELETE", upload), s3.send("DELETE", upload)))
+                .extracting(Answer::status)
+                .containsOnly(204);
         assertThat(s3.send("GET", upload).code()).isEqualTo("NoSuchUpload");
         start();
         part(1, "hello");

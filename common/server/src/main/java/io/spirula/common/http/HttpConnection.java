@@ -22,7 +22,6 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
@@ -460,7 +459,8 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     /** Returns the negotiated version of TLS, such as 1.3. */
     private static String tlsVersion(Channel channel) {
-        String protocol = channel.pipeline().get(SslHandler.class).engine().getSession().getProtocol();
+        String protocol =
+                channel.pipeline().get(SslHandler.class).engine().getSession().getProtocol();
         return protocol.startsWith("TLSv1.") ? protocol.substring("TLSv".length()) : "1.0";
     }
 

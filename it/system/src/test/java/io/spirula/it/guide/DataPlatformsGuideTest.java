@@ -96,11 +96,15 @@ class DataPlatformsGuideTest {
     }
 
     private void awaitLog(String program, String text) {
-        Await.that(text, PATIENCE, () -> contentOf(temp.resolve(program + ".log").toFile()), log -> log.contains(text));
+        Await.that(
+                text, PATIENCE, () -> contentOf(temp.resolve(program + ".log").toFile()), log -> log.contains(text));
     }
 
     private String block(String heading, String language, int number) {
-        return guide.blocks(heading, language).get(number).replace(":7480", ":" + port).replace("/mnt/", "/tmp/");
+        return guide.blocks(heading, language)
+                .get(number)
+                .replace(":7480", ":" + port)
+                .replace("/mnt/", "/tmp/");
     }
 
     @ParameterizedTest
@@ -114,14 +118,25 @@ class DataPlatformsGuideTest {
         Files.writeString(directory.resolve("spark"), block("Spark and Hadoop", "properties", 0));
         Files.writeString(directory.resolve("trino"), block("Trino", "properties", 0));
 
-        CLIENTS.test(directory.resolve("log"), "-ntp", "-pl", module, "-Dlake.directory=" + directory, "-Dmaven.test.failure.ignore");
+        CLIENTS.test(
+                directory.resolve("log"),
+                "-ntp",
+                "-pl",
+                module,
+                "-Dlake.directory=" + directory,
+                "-Dmaven.test.failure.ignore");
 
         Results results = results(directory.resolve("reports"));
         for (String line : Files.readAllLines(CLIENTS.directory().resolve("known-failures"))) {
             if (line.startsWith(module + "\t")) {
                 String[] fields = line.split("\t", -1);
-                assertThat(fields).as("the module, the test, the error and the reason").hasSize(4).doesNotContain("");
-                assertThat(results.failed.remove(fields[1])).as("the known failure of " + fields[1]).contains(fields[2]);
+                assertThat(fields)
+                        .as("the module, the test, the error and the reason")
+                        .hasSize(4)
+                        .doesNotContain("");
+                assertThat(results.failed.remove(fields[1]))
+                        .as("the known failure of " + fields[1])
+                        .contains(fields[2]);
             }
         }
         assertThat(results.failed).isEmpty();
@@ -131,8 +146,12 @@ class DataPlatformsGuideTest {
     private static Results results(Path reports) throws Exception {
         Results results = new Results(new ArrayList<>(), new TreeMap<>());
         try (Stream<Path> files = Files.list(reports)) {
-            for (Path file : files.filter(path -> path.toString().endsWith(".xml")).toList()) {
-                NodeList tests = DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(file.toFile()).getElementsByTagName("testcase");
+            for (Path file :
+                    files.filter(path -> path.toString().endsWith(".xml")).toList()) {
+                NodeList tests = DocumentBuilderFactory.newInstance()
+                        .newDocumentBuilder()
+                        .parse(file.toFile())
+                        .getElementsByTagName("testcase");
                 for (int i = 0; i < tests.getLength(); i++) {
                     add((Element) tests.item(i), results);
                 }

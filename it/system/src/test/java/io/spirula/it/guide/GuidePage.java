@@ -29,7 +29,8 @@ public final class GuidePage {
     List<String> blocks(String heading, String language) {
         String section = page.substring(page.indexOf("# " + heading + "\n"));
         int next = section.indexOf("\n## ");
-        return Pattern.compile("^```" + language + "\\n(.*?)^```", Pattern.DOTALL | Pattern.MULTILINE).matcher(next < 0 ? section : section.substring(0, next))
+        return Pattern.compile("^```" + language + "\\n(.*?)^```", Pattern.DOTALL | Pattern.MULTILINE)
+                .matcher(next < 0 ? section : section.substring(0, next))
                 .results()
                 .map(block -> block.group(1))
                 .toList();

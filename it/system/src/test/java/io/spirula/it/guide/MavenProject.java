@@ -29,7 +29,8 @@ record MavenProject(String path, Path jdk) {
         command.add(Path.of(System.getProperty("maven.home", "/usr"), "bin/mvn").toString());
         command.addAll(List.of(options));
         command.addAll(List.of("-B", "-f", directory().toString(), "test"));
-        ProcessBuilder maven = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
+        ProcessBuilder maven =
+                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
         maven.environment().put("JAVA_HOME", jdk.toString());
         // Another JDK may not know the certificate of a repository's mirror.
         maven.environment()

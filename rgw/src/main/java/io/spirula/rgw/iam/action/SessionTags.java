@@ -19,7 +19,8 @@ record SessionTags(SortedMap<String, String> values, List<String> transitive) {
     static SessionTags of(SortedMap<String, String> values, List<String> transitive) {
         List<String> keys = new ArrayList<>();
         for (String given : transitive) {
-            List<String> named = values.keySet().stream().filter(given::equalsIgnoreCase).toList();
+            List<String> named =
+                    values.keySet().stream().filter(given::equalsIgnoreCase).toList();
             S3Error.VALIDATION_ERROR.throwIf(named.isEmpty(), "The transitive key " + given + " belongs to no tag.");
             keys.addAll(named);
         }

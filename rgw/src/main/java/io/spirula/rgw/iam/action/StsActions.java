@@ -131,13 +131,11 @@ final class StsActions {
 
     /** Fails unless a role's trust policy admits a web identity, or else the caller, with these session tags. */
     static void requireTrust(
-            IamRequest request,
-            @Nullable Identity webIdentity,
-            Role role,
-            SessionTags tags,
-            ConditionContext context) {
+            IamRequest request, @Nullable Identity webIdentity, Role role, SessionTags tags, ConditionContext context) {
         context.add("sts:RoleSessionName", request.get("RoleSessionName", ""));
-        tags.values().forEach((key, value) -> context.add("aws:RequestTag/" + key, value).add("aws:TagKeys", key));
+        tags.values()
+                .forEach((key, value) ->
+                        context.add("aws:RequestTag/" + key, value).add("aws:TagKeys", key));
         tags.transitive().forEach(key -> context.add("sts:TransitiveTagKeys", key));
         role.tags()
                 .forEach((key, value) ->
@@ -155,14 +153,15 @@ final class StsActions {
                 tags.transitive().isEmpty() || request.gateway().keyRing().isKnownToExist(),
                 "Transitive tags need 'radosgw-admin upgrade finalize' in all zones.");
         return policies(request, role.owner(), role.account() == null ? role.tenant() : null)
-                .thenApply(policies -> new StsSession.AssumedRole(role.id(), session, policies, tags.values(), tags.transitive()));
+                .thenApply(policies ->
+                        new StsSession.AssumedRole(role.id(), session, policies, tags.values(), tags.transitive()));
     }
 
     static CompletableFuture<StsSession.AssumedRole> withoutRole(
             IamRequest request, String owner, @Nullable String tenant) {
         return policies(request, owner, tenant)
-                .thenApply(policies ->
-                        new StsSession.AssumedRole(StsSession.AssumedRole.NO_ROLE, "", policies, new TreeMap<>(), List.of()));
+                .thenApply(policies -> new StsSession.AssumedRole(
+                        StsSession.AssumedRole.NO_ROLE, "", policies, new TreeMap<>(), List.of()));
     }
 
     /** Returns the policies that limit the session: the parameter Policy, and the ARNs in PolicyArns. */

@@ -52,7 +52,8 @@ record KmsEncryption(String id, @Nullable KmsKeyName master, boolean isShared, S
         KmsKeyName master = KmsKeyName.parse(id);
         if (settings.kms() == null) {
             // Release 0.1 finds a test key only by its name, so the version stores the name in place of an ARN.
-            String name = master == null || testKeys.contains(id) || !testKeys.contains(master.name()) ? id : master.name();
+            String name =
+                    master == null || testKeys.contains(id) || !testKeys.contains(master.name()) ? id : master.name();
             return new KmsEncryption(name, null, false, context, hasBucketKey);
         }
         if (master == null || settings.wrappingKey().usesVaultKey(master.name())) {

@@ -194,7 +194,8 @@ class EncryptionTest {
                 .get("etag");
         String parts = "<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>" + etag
                 + "</ETag></Part></CompleteMultipartUpload>";
-        assertThat(s3.sendAs("alice", "POST", target, parts, customer('x')).status()).isEqualTo(400);
+        assertThat(s3.sendAs("alice", "POST", target, parts, customer('x')).status())
+                .isEqualTo(400);
         assertThat(s3.sendAs("alice", "POST", target, parts).status()).isEqualTo(status);
         assertThat(s3.sendAs("alice", "POST", target, parts, key).status()).isEqualTo(200);
         assertThat(s3.send("GET", "/bucket/a", key).body()).isEqualTo("hello");
@@ -214,7 +215,8 @@ class EncryptionTest {
     void aTestKeyIsFoundByItsArn(String id) {
         assertThat(put("a", "hello", SSE, "aws:kms", KMS_KEY, id).status()).isEqualTo(200);
         assertThat(s3.send("GET", "/bucket/a").body()).isEqualTo("hello");
-        assertThat(put("a", "hello", SSE, "aws:kms", KMS_KEY, id + "2").status()).isEqualTo(400);
+        assertThat(put("a", "hello", SSE, "aws:kms", KMS_KEY, id + "2").status())
+                .isEqualTo(400);
     }
 
     @Test
