@@ -1,0 +1,1 @@
+"""The parts of it/longrun/replication and it/longrun/replication-speed."""

@@ -1,0 +1,1 @@
+old_source=refusals=encryption=None
