@@ -59,20 +59,31 @@ def read(server, bucket, only=None):
         return dict(zip(keys, pool.map(history, keys)))
 
 
-def without(history, *facts):
-    return [{name: value for name, value in version.items() if name not in ("id", *facts)} for version in history]
+def without_ids(history):
+    return [{name: value for name, value in version.items() if name != "id"} for version in history]
 
 
-def expect_equal(what, expected, found, ignored=()):
+def as_merged(expected, found):
+    """Returns a history without the delete markers that hide no object, as far as `found` lacks them."""
+    result = []
+    for version in expected:
+        hides_nothing = version == MARKER and result[-1:] in ([], [MARKER])
+        if not hides_nothing or found[len(result):len(result) + 1] == [MARKER]:
+            result.append(version)
+    return result
+
+
+def expect_equal(what, expected, found, merges_markers=False):
     """Fails with the first difference of some keys, unless two contents are equal. Returns the number of versions."""
     differences = []
     for key in sorted(expected.keys() | found.keys()):
-        own, other = (without(contents.get(key, []), *ignored) for contents in (expected, found))
+        own, other = (without_ids(contents.get(key, [])) for contents in (expected, found))
+        own = as_merged(own, other) if merges_markers else own
         if own != other:
             index = next(i for i, pair in enumerate(zip([*own, None], [*other, None])) if pair[0] != pair[1])
             differences.append(
                 f"\n{key!r} has {len(other)} versions and should have {len(own)}; number {index} is\n"
-                f"  {found.get(key, [])[index:index + 1]}, and should be\n  {expected.get(key, [])[index:index + 1]}"
+                f"  {other[index:index + 1]}, and should be\n  {own[index:index + 1]}"
             )
     expect(not differences, f"{what}: {len(differences)} keys differ: {''.join(differences[:5])}")
-    return sum(map(len, expected.values()))
+    return sum(map(len, found.values()))

@@ -25,7 +25,8 @@ def faults(run):
     say(f"{changes} changes, {unanswered} of them unanswered; the link has hit these writes: {dict(link.injected)}")
     source.await_current()
     writers.expect_at(source, "at the source")
-    say(f"the target has all {writers.expect_at(target, 'at the target')} versions; requests: {link.take_requests()}")
+    count = writers.expect_at(target, "at the target", target.merges_markers)
+    say(f"the target has all {count} versions, after these requests: {link.take_requests()}")
     for bucket in writers.buckets:
         source.admin("bucket", "replication", "verify", f"--bucket={bucket}", "--depth=data")
 
@@ -89,7 +90,7 @@ def disturb(source, target, link, dice, is_long):
 def import_and_continue(source, target, link, writers):
     """Imports the target's buckets into an empty source, and replicates them back."""
     source.admin("bucket", "import", f"--url={target.url}", "--uid=admin")
-    say(f"the import has all {writers.expect_at(source, 'after the import')} versions")
+    say(f"the import has all {writers.expect_at(source, 'after the import', target.merges_markers)} versions")
     before = [contents.listing(target, bucket) for bucket in writers.buckets]
     link.take_requests()
     enable(source, link, writers)
@@ -101,4 +102,5 @@ def import_and_continue(source, target, link, writers):
     writers.move_to(source)
     writers.write(20)
     source.await_current()
-    say(f"after further changes, the target has all {writers.expect_at(target, 'after further changes')} versions")
+    count = writers.expect_at(target, "after further changes", target.merges_markers)
+    say(f"after further changes, the target has all {count} versions")

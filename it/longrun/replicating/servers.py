@@ -29,6 +29,8 @@ class S3Server(contextlib.AbstractContextManager):
     """A process that serves S3 from a directory. `ports` yields unused ports, and `tls` is a `Certificate`."""
 
     has_versions = has_tags = has_locks = True
+    # Whether a DELETE adds no delete marker if the key has no current object.
+    merges_markers = False
 
     def __init__(self, directory, ports, tls=None):
         self.directory, self.ports, self.tls, self.port = directory, ports, tls, next(ports)
@@ -181,6 +183,8 @@ class SpirulaServer(Source):
 
 
 class Minio(S3Server):
+    merges_markers = True
+
     def command(self):
         self.environment |= {"MINIO_ROOT_USER": ROOT.access, "MINIO_ROOT_PASSWORD": ROOT.secret}
         self.environment |= {"MINIO_UPDATE": "off", "MINIO_CALLHOME_ENABLE": "off", "MINIO_BROWSER": "off"}
@@ -195,6 +199,8 @@ class Minio(S3Server):
 
 class Radosgw(S3Server):
     """Upstream's gateway, on a cluster of the Ceph on the PATH with one OSD."""
+
+    merges_markers = True
 
     def create(self):
         pools = {"osd pool default size": 1, "osd pool default min size": 1, "osd pool default pg num": 1}

@@ -52,8 +52,8 @@ class Writer:
         except NoAnswer:
             self.unanswered += 1
             found = until("the source is back", lambda: self.read(key), 300)[0]
-            allowed = [contents.without(history) for history in (before, after)]
-            expect(contents.without(found) in allowed, f"{key!r} is {found}, and neither {before} nor {after}")
+            allowed = [contents.without_ids(history) for history in (before, after)]
+            expect(contents.without_ids(found) in allowed, f"{key!r} is {found}, and neither {before} nor {after}")
             after = found
         self.histories[key] = after
         self.changes += 1
@@ -106,7 +106,9 @@ class Writer:
         history[:] = [*history, dict(contents.MARKER)] if self.is_versioned else []
         headers = self.server.client.send("DELETE", path)[0]
         if self.is_versioned:
-            history[-1]["id"] = headers["x-amz-version-id"]
+            history[-1]["id"] = headers.get("x-amz-version-id")
+            if self.server.merges_markers and history[-1]["id"] in (None, *(v["id"] for v in history[:-1])):
+                history.pop()
 
     @staticmethod
     def removable(history):
@@ -157,12 +159,15 @@ class Writers:
             server.create_bucket(bucket, bucket != "plain", bucket == "locked")
 
     def move_to(self, server):
-        """Continues at a server that has the same contents, perhaps with other ids."""
+        """Continues at a server that has the same contents, apart from ids and merged delete markers."""
         for writer in self.all:
             writer.server, found = server, contents.listing(server, writer.bucket)
             for key, history in writer.histories.items():
-                for version, (found_id, _) in zip(history, found.get(key, []), strict=True):
-                    version["id"] = found_id
+                objects = [version for version in history if "data" in version]
+                history[:] = [
+                    (contents.MARKER if is_marker else objects.pop(0)) | {"id": version}
+                    for version, is_marker in found.get(key, [])
+                ]
 
     def write(self, steps):
         list(self.pool.map(lambda writer: [writer.step() for _ in range(steps)], self.all))
@@ -183,10 +188,11 @@ class Writers:
         for future in self.running:
             future.result()
 
-    def expect_at(self, server, what):
+    def expect_at(self, server, what, merges_markers=False):
         """Fails unless a server has exactly the acknowledged contents. Returns the number of versions."""
         count = 0
         for bucket in self.buckets:
             expected = {key: history for w in self.all if w.bucket == bucket for key, history in w.histories.items()}
-            count += contents.expect_equal(f"the bucket {bucket} {what}", expected, contents.read(server, bucket))
+            found = contents.read(server, bucket)
+            count += contents.expect_equal(f"the bucket {bucket} {what}", expected, found, merges_markers)
         return count

@@ -29,6 +29,12 @@ public record CopyRecord(
     public static final Codec<CopyRecord> CODEC = Codec.struct(1, 1, CopyRecord::encode, CopyRecord::decode);
 
     /**
+     * The id for a delete marker that has no version of its own at the target. MinIO and Ceph 16 put no marker on top
+     * of another one, and MinIO none on a key without versions.
+     */
+    public static final String MERGED = "(merged)";
+
+    /**
      * The parts of a version that can change after its upload.
      *
      * @param tags a hash of the tags; empty if there are none
@@ -58,6 +64,10 @@ public record CopyRecord(
 
     public boolean isComplete() {
         return !id.isEmpty();
+    }
+
+    public boolean isMerged() {
+        return id.equals(MERGED);
     }
 
     public CopyRecord with(Settings other) {

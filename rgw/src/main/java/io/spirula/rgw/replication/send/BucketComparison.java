@@ -60,9 +60,7 @@ final class BucketComparison {
     }
 
     private Optional<RowCompareAndSet> compare(PairedListing.Pair pair) {
-        List<SourceVersion> selected = pair.versions().stream()
-                .filter(version -> version.rule() != null)
-                .toList();
+        List<SourceVersion> selected = pair.selected();
         TargetBucket remote = link.remote();
         Set<String> listed = pair.listed().stream().map(VersionOutline::id).collect(Collectors.toSet());
         List<SourceVersion> lacking = new ArrayList<>();

@@ -10,7 +10,9 @@ import io.spirula.rgw.replication.CopyRecord;
 import io.spirula.rgw.replication.ReplicationMark;
 import io.spirula.rgw.replication.VersionOutline;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -30,6 +32,8 @@ final class CopySearch {
     /** The error of a comparison between the times of both sides. HTTP has whole seconds. */
     private static final Duration MARGIN = Duration.ofSeconds(3);
 
+    private static final VersionOutline MERGED = new VersionOutline(CopyRecord.MERGED, true, 0, "", Instant.EPOCH);
+
     private static final int FIRST_PAGE = 16;
     private static final int PAGE = 1000;
 
@@ -42,6 +46,9 @@ final class CopySearch {
 
     /** The versions of the key at the target as far as they have been read, newest first. */
     private final List<VersionOutline> found = new ArrayList<>();
+
+    /** The id of the target's current version if it has a legal hold, which a request without a record may have set. */
+    private @Nullable String heldId;
 
     /** Thrown if the target has lost a copy, so that all versions of the key have to be compared. */
     static final class CopyLost extends RuntimeException {
@@ -66,6 +73,9 @@ final class CopySearch {
     CompletableFuture<Optional<VersionOutline>> run() {
         return remote.head(key).thenCompose(head -> {
             Optional<VersionOutline> current = head.map(TargetBucket.Head::version);
+            heldId = head.filter(TargetBucket.Head::hasLegalHold)
+                    .map(held -> held.version().id())
+                    .orElse(null);
             CompletableFuture<Void> read = needsListing(current) ? list() : CompletableFuture.allOf();
             return read.thenCompose(x -> {
                         // MinIO leaves some keys out of its listings.
@@ -153,7 +163,7 @@ final class CopySearch {
         Set<String> listed = found.stream().map(VersionOutline::id).collect(Collectors.toSet());
         return AsyncLoop.each(history.versions(), version -> {
             CopyRecord copy = history.copy(version.order());
-            CompletableFuture<Boolean> exists = copy == null || listed.contains(copy.id())
+            CompletableFuture<Boolean> exists = copy == null || copy.isMerged() || listed.contains(copy.id())
                     ? completedFuture(true)
                     : remote.isVersioned() ? remote.has(key, copy.id()) : completedFuture(current.isPresent());
             return exists.thenAccept(isThere -> {
@@ -234,16 +244,27 @@ final class CopySearch {
                     if (copies.size() == versions.size()) {
                         return CompletableFuture.allOf();
                     }
-                    SourceVersion version = versions.get(copies.size());
+                    int merged = candidate.deleteMarker() ? 0 : mergedMarkers(versions, copies.size());
+                    SourceVersion version = versions.get(copies.size() + merged);
                     String owner = owners.get(identity(remote, candidate.id(), candidate.etag()));
                     return (owner == null ? isCopy(version, candidate) : completedFuture(owner.equals(version.order())))
                             .thenAccept(matches -> {
                                 if (matches) {
+                                    copies.addAll(Collections.nCopies(merged, MERGED));
                                     copies.add(candidate);
                                 }
                             });
                 })
                 .thenApply(x -> copies);
+    }
+
+    /** Returns the number of delete markers from an index on that hide nothing, and lie below an object. */
+    private int mergedMarkers(List<SourceVersion> versions, int from) {
+        SourceVersion below = from > 0 ? versions.get(from - 1) : history.lastSent();
+        int count = (int) versions.subList(from, versions.size()).stream()
+                .takeWhile(version -> version.outline().deleteMarker())
+                .count();
+        return (below == null || below.outline().deleteMarker()) && from + count < versions.size() ? count : 0;
     }
 
     private CompletableFuture<Boolean> isCopy(SourceVersion version, VersionOutline candidate) {
@@ -291,8 +312,13 @@ final class CopySearch {
         boolean mayHaveOldTags = history.ordersOf(ReplicationMark.Kind.EDITED).contains(version.order());
         CopyRecord.Settings settings = earlier != null && earlier.id().equals(copy.id())
                 ? earlier.settings()
-                : mayHaveOldTags ? VersionEdit.UNKNOWN : CopyRecord.Settings.NONE;
+                : mayHaveOldTags ? unknownSettings(copy) : CopyRecord.Settings.NONE;
         history.recordCopy(version.order(), version.outline().isNull(), copy.id(), copy.etag(), settings);
+    }
+
+    private CopyRecord.Settings unknownSettings(VersionOutline copy) {
+        return new CopyRecord.Settings(
+                VersionEdit.UNKNOWN.tags(), "", "", copy.id().equals(heldId));
     }
 
     /** Records the copies of versions that were removed here before their copies had records. */
@@ -314,7 +340,7 @@ final class CopySearch {
                     .filter(candidate -> owned.add(identity(remote, candidate.id(), candidate.etag())))
                     .findFirst()
                     .ifPresent(copy ->
-                            history.recordCopy(order, gone.isNull(), copy.id(), copy.etag(), CopyRecord.Settings.NONE));
+                            history.recordCopy(order, gone.isNull(), copy.id(), copy.etag(), unknownSettings(copy)));
         });
     }
 }

@@ -1,5 +1,6 @@
 package io.spirula.rgw.replication.send;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
@@ -118,7 +119,7 @@ final class KeyHistory {
                     return readRecords(from, more ? page.lastVersion() : null).thenApply(x -> {
                         boolean isEnough = !readsAll
                                 && versions.tailMap(oldest, false).values().stream()
-                                        .anyMatch(version -> version.isWanted() && copy(version.order()) != null);
+                                        .anyMatch(version -> version.isWanted() && hasOwnCopy(version));
                         int size = Math.min(PAGE, 8 * query.max());
                         return more && !isEnough
                                 ? Optional.of(new ObjectListing.Query(key, Bytes.EMPTY, key, page.lastVersion(), size))
@@ -228,6 +229,31 @@ final class KeyHistory {
         return copy != null && copy.isComplete() ? copy : null;
     }
 
+    private boolean hasOwnCopy(SourceVersion version) {
+        CopyRecord copy = copy(version.order());
+        return copy != null && !copy.isMerged();
+    }
+
+    /** Gives a delete marker's copy to the next marker, if that was merged into it. Returns whether it was. */
+    boolean passOn(String order) {
+        Comparator<String> byPlace = Comparator.<String>comparingLong(
+                        other -> requireNonNull(copies.get(other)).sequence())
+                .thenComparing(Comparator.reverseOrder());
+        CopyRecord copy = copy(order);
+        String heir = copy == null || copy.isMerged() || !copy.etag().isEmpty()
+                ? null
+                : copies().keySet().stream()
+                        .filter(other -> byPlace.compare(other, order) > 0)
+                        .min(byPlace)
+                        .orElse(null);
+        CopyRecord next = heir == null ? null : copy(heir);
+        if (copy == null || heir == null || next == null || !next.isMerged()) {
+            return false;
+        }
+        record(heir, new CopyRecord(destination, next.sequence(), next.isOfNull(), copy.id(), "", "", next.settings()));
+        return true;
+    }
+
     /** Returns the id of the multipart upload of a version's incomplete copy, or an empty text. */
     String upload(String order) {
         CopyRecord copy = copies.get(order);
@@ -255,12 +281,14 @@ final class KeyHistory {
         return List.of();
     }
 
-    /** Returns the newest wanted version before the {@link #unsent} ones, or null. */
+    /** Returns the newest wanted version with a copy of its own before the {@link #unsent} ones, or null. */
     @Nullable
     SourceVersion lastSent() {
         List<SourceVersion> wanted = wanted();
-        int count = wanted.size() - unsent().size();
-        return count == 0 ? null : wanted.get(count - 1);
+        return wanted.subList(0, wanted.size() - unsent().size()).reversed().stream()
+                .filter(this::hasOwnCopy)
+                .findFirst()
+                .orElse(null);
     }
 
     private List<SourceVersion> wanted() {

@@ -204,6 +204,7 @@ final class KeyReplication {
     private CompletableFuture<Void> removeMisplacedCopy(SourceVersion source) {
         CopyRecord misplaced = history.copy(source.order());
         if (misplaced == null
+                || misplaced.isMerged()
                 || !deletesVersions()
                 || source.settings().isRetained(link.now())
                 || source.settings().legalHold()) {
@@ -216,11 +217,16 @@ final class KeyReplication {
 
     private CompletableFuture<Void> sendMarker(SourceVersion source) {
         return remote.send("DELETE", key, "", Map.of()).thenAccept(reply -> {
+            String id = TargetBucket.idIn(reply);
+            boolean isMerged = current.isEmpty()
+                    && (!reply.headers().has(TargetBucket.DELETE_MARKER) && id.equals(VersionOutline.NULL_ID)
+                            || history.copies().values().stream()
+                                    .anyMatch(copy -> copy.id().equals(id)));
             current = Optional.empty();
             history.recordCopy(
                     source.order(),
                     source.outline().isNull(),
-                    idOfWrite(TargetBucket.idIn(reply)),
+                    isMerged ? CopyRecord.MERGED : idOfWrite(id),
                     "",
                     source.settings());
         });
@@ -290,7 +296,8 @@ final class KeyReplication {
                 order -> succeeds(
                         () -> {
                             CopyRecord copy = history.copy(order);
-                            boolean byId = copy != null && deletesVersions();
+                            boolean byId =
+                                    copy != null && !copy.isMerged() && !history.passOn(order) && deletesVersions();
                             if (!byId
                                     && !(isDeleted && isCurrent(copy))
                                     && history.upload(order).isEmpty()) {
@@ -300,7 +307,7 @@ final class KeyReplication {
                             return history.save()
                                     .thenCompose(x -> copy == null
                                             ? VersionUpload.abort(remote, key, history.upload(order))
-                                            : delete(byId ? copy.id() : ""))
+                                            : byId ? deleteVersion(copy) : delete(""))
                                     .thenRun(() -> history.record(order, null));
                         },
                         // The record stays obsolete only with the mark that has made it so.
@@ -308,6 +315,23 @@ final class KeyReplication {
                                 .filter(mark -> mark.order().equals(order)
                                         || mark.version().isNull())
                                 .forEach(mark -> failures.put(mark.order(), reason))));
+    }
+
+    /** Deletes a copy. Its version was deleted here, so the release of a legal hold may not have been sent yet. */
+    private CompletableFuture<Void> deleteVersion(CopyRecord copy) {
+        if (!copy.settings().legalHold()) {
+            return delete(copy.id());
+        }
+        return remote.head(key, copy.id())
+                .thenCompose(head -> head.isPresent() && head.get().hasLegalHold()
+                        ? remote.send(
+                                        "PUT",
+                                        key,
+                                        remote.ofVersion(copy.id(), "legal-hold"),
+                                        Map.of(),
+                                        VersionEdit.legalHold(false))
+                                .thenCompose(x -> delete(copy.id()))
+                        : delete(copy.id()));
     }
 
     /** Deletes a version, or the current object if {@code id} is empty. */

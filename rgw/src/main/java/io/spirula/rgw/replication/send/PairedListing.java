@@ -30,7 +30,17 @@ final class PairedListing {
      * @param copies the records of complete copies, by the sort keys of their versions
      * @param listed the versions at the target, oldest first
      */
-    record Pair(Bytes key, List<SourceVersion> versions, Map<String, CopyRecord> copies, List<VersionOutline> listed) {}
+    record Pair(Bytes key, List<SourceVersion> versions, Map<String, CopyRecord> copies, List<VersionOutline> listed) {
+        /** Returns the versions that the rules select, without delete markers that the target has merged. */
+        List<SourceVersion> selected() {
+            return versions.stream()
+                    .filter(version -> {
+                        CopyRecord copy = copies.get(version.order());
+                        return version.rule() != null && (copy == null || !copy.isMerged());
+                    })
+                    .toList();
+        }
+    }
 
     private final BucketLink link;
     private final Bytes prefix;

@@ -143,9 +143,7 @@ public final class ReplicaVerifier {
         Map<String, Integer> places = new HashMap<>();
         pair.listed().forEach(version -> places.put(version.id(), places.size()));
         List<Integer> matched = new ArrayList<>();
-        List<SourceVersion> selected = pair.versions().stream()
-                .filter(version -> version.rule() != null)
-                .toList();
+        List<SourceVersion> selected = pair.selected();
         String name = pair.key().utf8();
         return AsyncLoop.each(selected, version -> {
                     CopyRecord copy = pair.copies().get(version.order());

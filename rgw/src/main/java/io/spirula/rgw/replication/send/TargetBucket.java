@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TargetBucket {
     static final String VERSION_ID = "x-amz-version-id";
+    static final String DELETE_MARKER = "x-amz-delete-marker";
     static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private static final Pattern ERROR_FIELD = Pattern.compile("<(?:Code|Message)>([^<]{1,200})");
@@ -51,7 +52,11 @@ public final class TargetBucket {
     private Duration clockAhead = Duration.ZERO;
 
     /** A version with the headers that the target returns for it. */
-    record Head(VersionOutline version, Headers headers) {}
+    record Head(VersionOutline version, Headers headers) {
+        boolean hasLegalHold() {
+            return "ON".equals(headers.get("x-amz-object-lock-legal-hold"));
+        }
+    }
 
     /** A version in a listing. */
     record Listed(Bytes key, VersionOutline version) {}
@@ -133,7 +138,7 @@ public final class TargetBucket {
     CompletableFuture<Boolean> has(Bytes key, String id) {
         return exchange("HEAD", key, ofVersion(id), Map.of(), ByteSource.EMPTY, 0, null)
                 .thenApply(reply -> reply.status() == 405
-                        || isVersioned && "true".equals(reply.headers().get("x-amz-delete-marker"))
+                        || isVersioned && "true".equals(reply.headers().get(DELETE_MARKER))
                         || reply.status() != 404 && checked(reply).status() == 200);
     }
 

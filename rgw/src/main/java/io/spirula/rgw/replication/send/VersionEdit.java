@@ -48,11 +48,7 @@ record VersionEdit(BucketLink link, Bytes key, ObjectVersion version, CopyRecord
         }
         if (has.legalHold() != wanted.legalHold()
                 || has.legalHold() && has.tags().equals(UNKNOWN.tags())) {
-            documents.put(
-                    "legal-hold",
-                    XmlWriter.s3("LegalHold")
-                            .text("Status", wanted.legalHold() ? "ON" : "OFF")
-                            .end("LegalHold"));
+            documents.put("legal-hold", legalHold(wanted.legalHold()));
         }
         return AsyncLoop.each(documents.entrySet(), document -> {
                     String query = link.remote().ofVersion(copy.id(), document.getKey());
@@ -62,6 +58,10 @@ record VersionEdit(BucketLink link, Bytes key, ObjectVersion version, CopyRecord
                             : link.remote().send("PUT", key, query, Map.of(), document.getValue());
                 })
                 .thenApply(x -> wanted);
+    }
+
+    static XmlWriter legalHold(boolean isOn) {
+        return XmlWriter.s3("LegalHold").text("Status", isOn ? "ON" : "OFF").end("LegalHold");
     }
 
     private static boolean isStronger(CopyRecord.Settings wanted, CopyRecord.Settings has) {
