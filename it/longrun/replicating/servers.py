@@ -1,5 +1,6 @@
 """The servers on both sides of a replication. Each one can be killed, and started again with the same data and port."""
 import contextlib
+import functools
 import json
 import os
 import platform
@@ -25,6 +26,11 @@ def environment_of(keys):
     return ENVIRONMENT | {"AWS_ACCESS_KEY_ID": keys.access, "AWS_SECRET_ACCESS_KEY": keys.secret}
 
 
+@functools.cache
+def sdk_client(port, authority):
+    return ROOT.boto3_client(port, authority=authority, max_pool_connections=16, read_timeout=180)
+
+
 class S3Server(contextlib.AbstractContextManager):
     """A process that serves S3 from a directory. `ports` yields unused ports, and `tls` is a `Certificate`."""
 
@@ -33,11 +39,15 @@ class S3Server(contextlib.AbstractContextManager):
     merges_markers = False
 
     def __init__(self, directory, ports, tls=None):
-        self.directory, self.ports, self.tls, self.port = directory, ports, tls, next(ports)
+        self.directory, self.ports, self.port = directory, ports, next(ports)
         self.log, self.process, self.environment = f"{directory}.log", None, environment_of(ROOT)
-        self.url = f"{'https' if tls else 'http'}://127.0.0.1:{self.port}"
-        self.client = Client(ROOT, self.port, tls and ssl.create_default_context(cafile=tls.certificate))
+        self.use_tls(tls)
         os.makedirs(directory, exist_ok=True)
+
+    def use_tls(self, tls):
+        """Sets the certificate for the next start, or none."""
+        self.tls, self.url = tls, f"{'https' if tls else 'http'}://127.0.0.1:{self.port}"
+        self.client = Client(ROOT, self.port, tls and ssl.create_default_context(cafile=tls.certificate))
 
     def __enter__(self):
         try:
@@ -93,7 +103,7 @@ class S3Server(contextlib.AbstractContextManager):
         return attempt("grep", "-rqF", "--devices=skip", text, self.directory).returncode == 0
 
     def sdk(self):
-        return ROOT.boto3_client(self.port, authority=self.tls and self.tls.certificate, max_pool_connections=16)
+        return sdk_client(self.port, self.tls and self.tls.certificate)
 
     def create_bucket(self, name, versioned=False, locked=False):
         self.client.send("PUT", name, headers={"x-amz-bucket-object-lock-enabled": "true"} if locked else {})
@@ -206,6 +216,7 @@ class Radosgw(S3Server):
         pools = {"osd pool default size": 1, "osd pool default min size": 1, "osd pool default pg num": 1}
         self.cluster = CephCluster(f"{self.directory}/ceph", pools | {"osd pool default pgp num": 1})
         self.cluster.start(osds=1)
+        self.cluster.kill("mgr.x")  # The gateway needs no manager, whose start takes much CPU time.
         keys = ["--access-key", ROOT.access, "--secret", ROOT.secret]
         self.cluster.run("radosgw-admin", "user", "create", "--uid", "admin", "--display-name", "admin", *keys)
 
