@@ -37,6 +37,7 @@ public final class Tier {
         public static final String METRICS = "metrics";
         public static final String QUICKSTART = "quickstart";
         public static final String RELEASE = "release";
+        public static final String REPLICATION = "replication";
 
         private Nightly() {}
 
