@@ -38,7 +38,8 @@ def describe(server, sdk, bucket, key, version):
     facts = {name: text_of(value) for name, value in headers.items() if HEADERS.fullmatch(name)}
     facts |= {"data": hashlib.sha256(answer["Body"].read()).hexdigest(), "etag": answer["ETag"].strip('"')}
     tags = sdk.get_object_tagging(**named)["TagSet"] if server.has_tags else []
-    facts |= {"tags": {tag["Key"]: tag["Value"] for tag in tags}, "hold": answer.get("ObjectLockLegalHoldStatus") == "ON"}
+    facts["tags"] = {tag["Key"]: tag["Value"] for tag in tags}
+    facts["hold"] = answer.get("ObjectLockLegalHoldStatus") == "ON"
     if "ObjectLockMode" in answer:
         facts |= {"mode": answer["ObjectLockMode"], "until": answer["ObjectLockRetainUntilDate"].year}
     return facts

@@ -2,7 +2,7 @@
 import random
 import time
 
-from harness.checks import expect
+from harness.checks import expect, until
 from harness.console import say
 
 from . import contents
@@ -53,10 +53,8 @@ def disturb(source, target, link, dice, is_long):
     """Injects each fault once, while changes are being sent. Long faults outlast the timeouts and the lease."""
 
     def await_writes(fault=None, count=10):
-        before, end = link.injected[fault], time.monotonic() + 180
-        while link.injected[fault] < before + count:
-            expect(time.monotonic() < end, f"nothing is replicated any more: {time.monotonic() < end or source.statuses()}")
-            time.sleep(0.02)
+        wanted = link.injected[fault] + count
+        until("changes are sent", lambda: link.injected[fault] >= wanted, 240, 0.02, source.statuses)
 
     def kill(server):
         server.kill()

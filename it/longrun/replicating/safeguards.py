@@ -30,7 +30,7 @@ def old_source(run):
             source.replicate(bucket)
 
     def expect_nothing_lost(what):
-        source.await_statuses(f"the {what} source has sent what it can", lambda found: all(map(is_idle, found.values())))
+        source.await_statuses("the source has sent what it can", lambda found: all(map(is_idle, found.values())))
         for bucket, before in copies.items():
             found = contents.read(target, bucket)
             for key, history in before.items():

@@ -154,8 +154,8 @@ class Source(S3Server):
         """Waits until the statuses, by the names of their buckets, fulfill a condition."""
         until(what, lambda: condition(self.statuses()), limit, 2, self.statuses)
 
-    def await_current(self, limit=300):
-        self.await_statuses("all copies are current", lambda all_: {s["state"] for s in all_.values()} == {"current"}, limit)
+    def await_current(self):
+        self.await_statuses("all copies are current", lambda found: {s["state"] for s in found.values()} == {"current"})
 
     def wipe(self):
         self.kill()

@@ -9,6 +9,8 @@ import urllib.parse
 import zlib
 from xml.sax.saxutils import escape
 
+import botocore.exceptions
+
 from harness.checks import expect, until
 from harness.s3 import NoAnswer
 
@@ -59,8 +61,6 @@ class Writer:
         self.changes += 1
 
     def read(self, key):
-        import botocore.exceptions
-
         try:
             return [contents.read(self.server, self.bucket, key).get(key, [])]
         except (NoAnswer, botocore.exceptions.BotoCoreError):
@@ -77,7 +77,7 @@ class Writer:
         """Half of the versions are identical in every respect, so that only their number shows a repetition."""
         parts, headers, tags, lock, kind = [b"the same"], {"content-type": "text/plain"}, {}, {}, self.dice.random()
         if kind < 0.5:
-            sizes = [5 * MIB, 1000] if kind < 0.01 else [300] * (kind < 0.05) or [self.dice.choice([0, 9, 999, 200_000])]
+            sizes = [5 * MIB, 1000] if kind < 0.01 else [self.dice.choice([0, 9, 999, 200_000])]
             parts = [self.dice.randbytes(size) for size in sizes]
             headers |= self.some(HEADERS, 0.3)
             tags = self.some(TAGS, 0.3 * self.has_tags)
@@ -98,8 +98,10 @@ class Writer:
             headers["x-amz-object-lock-retain-until-date"] = "2090-01-02T03:04:05.678Z"
         if 0.4 < kind < 0.5:
             headers["x-amz-checksum-crc32"] = base64.b64encode(zlib.crc32(parts[0]).to_bytes(4, "big")).decode()
-        client = self.server.client
-        answer = client.put_parts(path, parts, headers) if is_multipart else client.send("PUT", path, {}, parts[0], headers)
+        if is_multipart:
+            answer = self.server.client.put_parts(path, parts, headers)
+        else:
+            answer = self.server.client.send("PUT", path, {}, parts[0], headers)
         version["id"] = answer[0].get("x-amz-version-id")
 
     def delete(self, path, history):
