@@ -75,7 +75,8 @@ class ReplicationTargetsTest {
                 "--seed=" + Seeds.ofCommit(),
                 "--dir=" + temp.resolve("run"),
                 "--first-port=" + FreePorts.row(20));
-        Shell shell = new Shell(Map.of("SPIRULA_HOME", VstartCluster.BIN.resolve("..").toString()));
+        Shell shell =
+                new Shell(Map.of("SPIRULA_HOME", VstartCluster.BIN.resolve("..").toString()));
 
         assertThat(shell.run(command, Duration.ofMinutes(20)).ok().out()).contains("all checks have passed");
     }

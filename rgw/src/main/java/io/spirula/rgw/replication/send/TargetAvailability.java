@@ -4,8 +4,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Duration;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Knows whether a target takes requests, and tells its outages from the failures of single keys. */
@@ -27,9 +27,10 @@ final class TargetAvailability {
     /** Whether requests of another gateway, or of an earlier process, may still arrive at the target. */
     private boolean mustSettle;
 
-    /** The keys whose requests an outage has cut off, and the time from which they may be tried again. */
-    private final Set<Bytes> unsettled = new HashSet<>();
+    /** The keys with a write whose outcome is open, and the times from which they may be tried again. */
+    private final Map<Bytes, Long> unsettled = new HashMap<>();
 
+    /** The time until which writes from before the last outage may arrive. */
     private long settledNanos;
 
     TargetAvailability(BucketLink link, Clock clock) {
@@ -50,9 +51,9 @@ final class TargetAvailability {
     /** Returns whether no earlier request for a key may still take effect. */
     boolean isSettled(Bytes key) {
         if (isUp && clock.nanoTime() - settledNanos >= 0) {
-            unsettled.clear();
+            unsettled.values().removeIf(untilNanos -> clock.nanoTime() - untilNanos >= 0);
         }
-        return !unsettled.contains(key);
+        return !unsettled.containsKey(key);
     }
 
     /** Sends nothing until the target has had time to finish the requests of an earlier sender. */
@@ -90,12 +91,11 @@ final class TargetAvailability {
         if (refusal.isOverload()) {
             pausedUntilNanos = Math.max(pausedUntilNanos, clock.nanoTime() + SHORTEST_PAUSE.toNanos());
         }
+        if (refusal.isInDoubt()) {
+            unsettled.put(key, clock.nanoTime() + SETTLING.toNanos());
+        }
         boolean isFresh =
                 probe.isDone() && refusal.status() != 0 && clock.nanoTime() - probedNanos < SHORTEST_PAUSE.toNanos();
-        return (isFresh ? probe : probe()).whenComplete((x, outage) -> {
-            if (outage != null) {
-                unsettled.add(key);
-            }
-        });
+        return isFresh ? probe : probe();
     }
 }

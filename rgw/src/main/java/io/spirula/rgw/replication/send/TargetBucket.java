@@ -5,6 +5,7 @@ import io.spirula.common.aws.AwsRequestSigner;
 import io.spirula.common.aws.Hmac;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
+import io.spirula.common.env.Futures;
 import io.spirula.common.http.message.Headers;
 import io.spirula.common.stream.ByteSource;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
@@ -227,7 +228,11 @@ public final class TargetBucket {
     /** Sends a request with a body, which needs the header Content-MD5, and fails unless it succeeds. */
     CompletableFuture<TargetTransport.Reply> send(
             String method, Bytes key, String query, Map<String, String> headers, ByteSource body, long length) {
-        return exchange(method, key, query, headers, body, length, null).thenApply(TargetBucket::checked);
+        boolean isRead = method.equals("GET") || method.equals("HEAD");
+        return exchange(method, key, query, headers, body, length, null)
+                .thenApply(TargetBucket::checked)
+                .exceptionallyCompose(error -> CompletableFuture.failedFuture(
+                        !isRead && Futures.cause(error) instanceof TargetException e ? e.ofWrite() : error));
     }
 
     private CompletableFuture<TargetTransport.Reply> exchange(
