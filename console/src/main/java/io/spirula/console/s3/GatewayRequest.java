@@ -71,8 +71,8 @@ record GatewayRequest(
     static GatewayRequest admin(HttpServerRequest request, Map<String, String> arguments, GatewayEndpoint gateway) {
         String resource = arguments.getOrDefault("resource", "");
         require(
-                Set.of("user", "bucket", "sync", "encryption").contains(resource),
-                "'resource' is user, bucket, sync or encryption");
+                Set.of("user", "bucket", "replication", "sync", "encryption").contains(resource),
+                "'resource' is user, bucket, replication, sync or encryption");
         require(!gateway.adminEntry().isEmpty(), "the gateway has no Admin Ops API");
         require(request.body().length == 0, "the parameters belong in 'query', not in a body");
         Map<String, String> query = query(arguments);

@@ -32,7 +32,7 @@ public record ProxyRoute(String path, List<String> methods, String summary, List
             "/api/rgw/admin",
             ANY,
             "Signs a request of the Admin Ops API. The responses to GET have no secret keys",
-            List.of(new Parameter("resource", true, "user, bucket, sync or encryption"), QUERY));
+            List.of(new Parameter("resource", true, "user, bucket, replication, sync or encryption"), QUERY));
     static final ProxyRoute IAM = new ProxyRoute(
             "/api/rgw/iam",
             List.of("GET", "POST"),

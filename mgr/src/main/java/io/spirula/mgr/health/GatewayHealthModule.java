@@ -2,18 +2,25 @@ package io.spirula.mgr.health;
 
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.maps.HealthCheck;
+import io.spirula.common.mgrlink.GatewayStatusKeys;
 import io.spirula.mgr.module.ManagerModule;
 import io.spirula.mgr.stats.ServiceDaemonRegistry;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Raises health checks for the damaged bucket indexes and the failing tasks that S3 gateways name in their status. */
+/** Raises health checks for the damaged indexes, backlogs and failing tasks that S3 gateways name in their status. */
 public record GatewayHealthModule(ServiceDaemonRegistry daemons) implements ManagerModule {
     private static final int NAMES_IN_SUMMARY = 3;
+    private static final int DETAILS_MAX = 50;
 
     @Override
     public void check(Consumer<HealthCheck> checks) {
         checkIndexes(checks);
+        checkReplication(checks, "RGW_REPLICATION_STOPPED", GatewayStatusKeys.REPLICATION_STOPPED, "is stopped");
+        checkReplication(checks, "RGW_REPLICATION_FAILING", GatewayStatusKeys.REPLICATION_FAILING, "keeps failing");
+        checkReplication(checks, "RGW_REPLICATION_BEHIND", GatewayStatusKeys.REPLICATION_BEHIND, "is behind");
         List<String> backlogs = reportedLines("pack_backlogs");
         if (!backlogs.isEmpty()) {
             String summary = "small S3 objects wait in the bucket indexes for their data pool";
@@ -24,6 +31,25 @@ public record GatewayHealthModule(ServiceDaemonRegistry daemons) implements Mana
             String summary = tasks.size() + " background task(s) of S3 gateways are failing";
             checks.accept(new HealthCheck("RGW_TASK_FAILING", HealthCheck.WARN, summary, tasks.size(), tasks));
         }
+    }
+
+    /** Uses the report with the most buckets. All gateways report the same ones, except for one that is starting. */
+    private void checkReplication(Consumer<HealthCheck> checks, String code, String key, String state) {
+        daemons.values(ServiceDaemonRegistry.GATEWAYS, key).stream()
+                .map(report -> report.lines().limit(1 + DETAILS_MAX).toList())
+                .filter(lines -> !lines.isEmpty() && lines.getFirst().matches("[1-9][0-9]{0,8}"))
+                .max(Comparator.comparingInt(lines -> Integer.parseInt(lines.getFirst())))
+                .ifPresent(lines -> {
+                    int count = Integer.parseInt(lines.getFirst());
+                    List<String> detail = new ArrayList<>();
+                    lines.stream().skip(1).map(CommandInvocation::shown).forEach(detail::add);
+                    if (count > detail.size()) {
+                        detail.add(
+                                "'radosgw-admin bucket replication status' shows " + (count - detail.size()) + " more");
+                    }
+                    String summary = "the replication of " + count + " bucket(s) to other S3 servers " + state;
+                    checks.accept(new HealthCheck(code, HealthCheck.WARN, summary, count, detail));
+                });
     }
 
     private List<String> reportedLines(String key) {

@@ -233,6 +233,26 @@ class GatewayModuleTest {
         }
     }
 
+    @Test
+    void theFullestReportOfReplicatedBucketsRaisesTheCheck() {
+        Gateway first = start("rgw.a", "one");
+        Gateway second = start("rgw.b", "two");
+        first.status.put("replication_stopped", "3\nbucket a is stopped\nbucket b is stopped");
+        second.status.put("replication_stopped", "1\nbucket a is stopped");
+        second.status.put("replication_failing", "no number");
+        second.status.put("replication_behind", "1\nbucket d is behind");
+        pass(10);
+        assertThat(health())
+                .contains("RGW_REPLICATION_STOPPED: the replication of 3 bucket(s)", "bucket b is", "shows 1 more")
+                .containsOnlyOnce("bucket a is stopped")
+                .contains("RGW_REPLICATION_BEHIND")
+                .doesNotContain("RGW_REPLICATION_FAILING");
+        kill(first);
+        second.status.keySet().removeIf(key -> key.startsWith("replication"));
+        pass(20);
+        assertThat(health()).doesNotContain("RGW_REPLICATION");
+    }
+
     private static String syncStatus(String problem, long behindSeconds) {
         return ("{'zone':'east','master_zone':'east','zones':[{'name':'west','problem':'" + problem
                         + "','counted_ms':1,'pending_changes':7,'behind_seconds':" + behindSeconds + "}]}")

@@ -125,7 +125,10 @@ public final class GatewayServer implements AutoCloseable {
         connections = new ConnectionAdmission(limits(heapBytes), reactor.clock(), gateway.tenants());
         gateway.shareHeap(heapBytes, reactors.size());
         addressing = new RequestTargetParser(settings.domains(), settings.websites());
-        service = new S3Service(gateway, reactor, authenticator(gateway), addressing, settings.service());
+        targets = new HttpTargetTransport(reactor);
+        replication = new ReplicationAgent(gateway, reactor, targets, ServerSideEncryption::ofStored);
+        service = new S3Service(
+                gateway, reactor, authenticator(gateway), addressing, settings.service(), replication::statuses);
         serveOn(reactor, gateway, service, ReactorLink.NONE, settings);
         countConnections(service.counters());
         gateway.cacheCounters().register(service.counters(), "cache", "users, buckets and settings");
@@ -134,8 +137,6 @@ public final class GatewayServer implements AutoCloseable {
             maintainPacks(settings);
         }
         site.start();
-        targets = new HttpTargetTransport(reactor);
-        replication = new ReplicationAgent(gateway, reactor, targets, ServerSideEncryption::ofStored);
         replication.start();
         var encryptAll = new EncryptAllRecord(gateway.store().table(GatewayStorageLayer.ROOT));
         gateway.background()

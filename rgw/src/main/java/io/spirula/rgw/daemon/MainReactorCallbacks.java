@@ -63,6 +63,11 @@ public record MainReactorCallbacks(ObjectChangeObserver observer, MultisiteCallb
     }
 
     @Override
+    public boolean sharesWithSender(Bucket bucket, Bytes key) {
+        return zones.sharesWithSender(bucket, key);
+    }
+
+    @Override
     public void markForTarget(
             GatewayStorageLayer gateway,
             Bucket bucket,

@@ -10,6 +10,7 @@ import static io.spirula.common.config.RgwConf.RGW_FRONTENDS;
 import static io.spirula.common.config.RgwConf.RGW_MAX_OBJS_PER_SHARD;
 import static io.spirula.common.config.RgwConf.RGW_OPS_LOG_DATA_BACKLOG;
 import static io.spirula.common.config.RgwConf.RGW_OPS_LOG_FILE_PATH;
+import static io.spirula.common.config.RgwConf.RGW_REPLICATION_WARN_AGE;
 import static io.spirula.common.config.RgwConf.RGW_TRUSTED_PROXIES;
 import static io.spirula.common.config.RgwConf.RGW_ZONE;
 
@@ -35,6 +36,7 @@ import io.spirula.common.kms.WrappingKey;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.metrics.text.Labels;
 import io.spirula.common.metrics.text.MetricType;
+import io.spirula.common.metrics.text.PrometheusTextWriter;
 import io.spirula.common.monclient.InitialMonitors;
 import io.spirula.common.msgr.MessageRegistry;
 import io.spirula.common.msgr.netty.NettyReactor;
@@ -434,10 +436,7 @@ public final class RgwMain {
             DaemonOwner.on(reactor, () -> gateway.objects().tenants().follow(config));
             PrometheusScrapeHandler.MetricsCollector own = metrics(
                     MetricsEndpoint.counters(reactor, gateway.counters(), Labels.of("instance_id", instance())));
-            metrics.setSource(() -> SyncMetrics.add(
-                    backups == null ? own.read() : backups.addMetrics(own.read(), Labels.of("instance_id", instance())),
-                    gateway.site(),
-                    instance()));
+            metrics.setSource(() -> addMetrics(own.read(), gateway, backups));
             if (store instanceof FileStore files) { // A cluster's OSDs scrub by themselves.
                 gateway.scrubObjects(files::reportDamage);
                 new WrappingKeyLabel(files.directory())
@@ -456,12 +455,15 @@ public final class RgwMain {
             }
             String console = serveConsole(gateway, endpoints, urls);
             hasListened = true;
+            var warnings = new ReplicationWarnings(
+                    gateway.replication()::statuses, () -> config.get(RGW_REPLICATION_WARN_AGE), reactor.clock());
+            reactor.execute(() -> warnings.start(reactor));
             if (rados != null) { // The manager takes a gateway that reports for one that serves.
                 DamagedIndexMonitor indexes = new DamagedIndexMonitor(
                         gateway.objects(), store.repair().orElseThrow(), reactor);
                 indexes.start();
                 remindOfUpgrade(reactor, store);
-                new SyncStatusReporter(reactor, rados, gateway, indexes, reportedUrls, description()).start();
+                new SyncStatusReporter(reactor, rados, gateway, indexes, warnings, reportedUrls, description()).start();
             }
             warnOfWeakSettings(effective, key);
             LOG.info("reactors: {}, connection limit: {}", all.size(), gateway.maxConnections());
@@ -593,6 +595,17 @@ public final class RgwMain {
         return () -> counters.read()
                 .family("ceph_rgw_metadata", MetricType.GAUGE, "RGW Metadata")
                 .sample(metadata, 1);
+    }
+
+    /** Adds the metrics that are no performance counters. */
+    private PrometheusTextWriter addMetrics(
+            PrometheusTextWriter out, GatewayServer gateway, @Nullable BackupSchedule backups) {
+        if (backups != null) {
+            backups.addMetrics(out, Labels.of("instance_id", instance()));
+        }
+        SyncMetrics.add(out, gateway.site(), instance());
+        return ReplicationMetrics.add(
+                out, gateway.replication().statuses(), gateway.objects().clock().now(), instance());
     }
 
     private static int listen(GatewayServer gateway, FrontendEndpoint endpoint) {

@@ -34,6 +34,7 @@ record SyncStatusReporter(
         Rados rados,
         GatewayServer gateway,
         DamagedIndexMonitor indexes,
+        ReplicationWarnings replication,
         List<String> endpoints,
         Map<String, String> metadata) {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
@@ -85,6 +86,7 @@ record SyncStatusReporter(
         reactor.schedule(INTERVAL, () -> report(isChosen, next));
         Map<String, String> status =
                 new TreeMap<>(Map.of("damaged_indexes", damaged, "failing_tasks", failing, "pack_backlogs", backlogs));
+        status.putAll(replication.report());
         status.put("encryption", String.join("\n", EncryptionSummary.of(gateway.objects())));
         status.put(DefaultOwnership.STATUS_KEY, isChosen);
         status.put(GatewayStatusKeys.ENDPOINTS, String.join(" ", endpoints));

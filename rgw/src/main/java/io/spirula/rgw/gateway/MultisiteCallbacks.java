@@ -26,6 +26,11 @@ public interface MultisiteCallbacks {
         return true;
     }
 
+    /** Returns whether another zone replicates a bucket to its target, and exchanges a key's changes with this one. */
+    default boolean sharesWithSender(Bucket bucket, Bytes key) {
+        return false;
+    }
+
     /** Adds a mark for the bucket's replication target, if it has one, to a change. Any reactor may call this. */
     default void markForTarget(
             GatewayStorageLayer gateway,

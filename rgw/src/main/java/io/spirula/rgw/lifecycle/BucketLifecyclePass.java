@@ -17,6 +17,8 @@ import io.spirula.rgw.lifecycle.LifecycleConfiguration.Action;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.UriEncoding;
+import io.spirula.rgw.replication.ReplicationConfiguration;
+import io.spirula.rgw.replication.ReplicationLog;
 import io.spirula.rgw.s3.lock.ObjectLock;
 import java.time.Duration;
 import java.time.Instant;
@@ -180,13 +182,35 @@ final class BucketLifecyclePass {
             Action action = rules.action(candidate, now, day);
             if (action != null) {
                 BucketObjects guarded = requiringKeptVersions(objects);
-                changes.getLast().add(() -> apply(guarded, candidate, action, now));
+                changes.getLast()
+                        .add(() -> awaitsCopy(candidate, action)
+                                .thenCompose(waits -> waits
+                                        ? CompletableFuture.allOf()
+                                        : apply(guarded, candidate, action, now).thenAccept(x -> {})));
             }
             if (!(action instanceof Action.Expire) && kept.size() < MAX_KEPT) {
                 kept.add(version.order());
             }
         }
         return runAll(changes);
+    }
+
+    /**
+     * Returns whether an action has to wait for a later pass, because the bucket's replication target may lack the
+     * version. As on Amazon S3, that applies to the statuses PENDING and FAILED. Only the zone that sends knows the
+     * status, so the other zones leave the expiry to that one, and receive its deletions.
+     */
+    private CompletableFuture<Boolean> awaitsCopy(LifecycleCandidate candidate, Action action) {
+        ReplicationConfiguration replication = ReplicationConfiguration.of(bucket);
+        if (replication == null || replication.ruleFor(candidate.key(), candidate.version()) == null) {
+            return completedFuture(false);
+        }
+        if (gateway.replication().sharesWithSender(bucket, candidate.key())) {
+            return completedFuture(action instanceof Action.Expire);
+        }
+        return new ReplicationLog(gateway, bucket)
+                .status(candidate.key(), candidate.version())
+                .thenApply(status -> status.isPresent() && status.get() != ReplicationLog.Status.COMPLETED);
     }
 
     /** Returns the bucket's objects, whose changes fail once the bucket has other rules or another versioning. */
@@ -196,7 +220,8 @@ final class BucketLifecyclePass {
                 .requiring(() -> gateway.buckets()
                         .readAgain(read)
                         .thenAccept(now -> S3Error.PRECONDITION_FAILED.throwUnless(now.versioning() == read.versioning()
-                                && now.hasSameDocuments(read, LifecycleConfiguration.DOCUMENT)
+                                && now.hasSameDocuments(
+                                        read, LifecycleConfiguration.DOCUMENT, ReplicationConfiguration.DOCUMENT)
                                 && now.document(LifecycleWorker.SUSPENDED) == null)));
     }
 

@@ -19,8 +19,15 @@ import org.jspecify.annotations.Nullable;
  * @param problem the reason why nothing can be sent; empty if there is none
  */
 public record ReplicationState(
-        String holder, long renewal, long writtenMs, Comparison comparison, Backlog backlog, String problem) {
-    public static final ReplicationState NONE = new ReplicationState("", 0, 0, Comparison.NONE, Backlog.NONE, "");
+        String holder,
+        long renewal,
+        long writtenMs,
+        Comparison comparison,
+        Backlog backlog,
+        String problem,
+        Trouble trouble) {
+    public static final ReplicationState NONE =
+            new ReplicationState("", 0, 0, Comparison.NONE, Backlog.NONE, "", Trouble.NONE);
 
     /** The kind and the name of the document among the bucket's settings. */
     private static final String NAME = "replication";
@@ -75,12 +82,25 @@ public record ReplicationState(
         }
     }
 
+    /**
+     * The times since which the replication has not worked. They are stored, so that they outlast a gateway.
+     *
+     * @param stoppedMs the time since which there has been a problem; 0 if there is none
+     * @param failingMs the time since which there have been failed changes; 0 if there are none
+     */
+    public record Trouble(long stoppedMs, long failingMs) {
+        public static final Trouble NONE = new Trouble(0, 0);
+
+        /** Returns the times after a further observation. */
+        public Trouble next(String problem, Backlog backlog, long nowMs) {
+            return new Trouble(
+                    problem.isEmpty() ? 0 : stoppedMs == 0 ? nowMs : stoppedMs,
+                    backlog.failed() == 0 ? 0 : failingMs == 0 ? nowMs : failingMs);
+        }
+    }
+
     /** A key with a change that could not be sent. */
     public record FailedKey(String key, String reason) {}
-
-    public ReplicationState with(Backlog other) {
-        return new ReplicationState(holder, renewal, writtenMs, comparison, other, problem);
-    }
 
     /** Returns a bucket's state, or {@link #NONE}. */
     public static CompletableFuture<ReplicationState> read(NamedDocumentStore settings) {

@@ -6,6 +6,8 @@ import io.spirula.common.format.Formatter;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +25,11 @@ public record ReplicationStatus(
         String targetBucket,
         boolean isComparing,
         ReplicationState.Backlog backlog,
-        String problem) {
+        String problem,
+        ReplicationState.Trouble trouble) {
+    /** The results of {@link #summary}, the most urgent one first. */
+    public static final List<String> SUMMARIES = List.of("stopped", "failing", "behind", "comparing", "current");
+
     /**
      * Returns the status of a bucket that has a configuration.
      *
@@ -45,17 +51,53 @@ public record ReplicationStatus(
                 configuration.bucket(),
                 !isCompared,
                 state.backlog(),
-                isUsable ? state.problem() : "the bucket's owner has no replication target " + configuration.target());
+                isUsable ? state.problem() : missingTarget(configuration),
+                state.trouble());
+    }
+
+    /** Returns the problem of a bucket that may not use the target of its configuration. */
+    public static String missingTarget(ReplicationConfiguration configuration) {
+        return "the bucket's owner has no replication target " + configuration.target();
+    }
+
+    /** Reads the status of a bucket that has a configuration, with the backlog that the sender has counted last. */
+    public static CompletableFuture<ReplicationStatus> read(GatewayStorageLayer gateway, Bucket bucket) {
+        ReplicationConfiguration configuration = requireNonNull(ReplicationConfiguration.of(bucket));
+        return ReplicationTarget.find(gateway.settings(), configuration.target())
+                .thenCompose(target -> ReplicationState.read(gateway.settings(bucket))
+                        .thenApply(state -> of(bucket, configuration, target, state)));
     }
 
     /** Reads the status of a bucket that has a configuration, and counts its backlog anew. */
     public static CompletableFuture<ReplicationStatus> count(GatewayStorageLayer gateway, Bucket bucket) {
-        ReplicationConfiguration configuration = requireNonNull(ReplicationConfiguration.of(bucket));
-        return ReplicationTarget.find(gateway.settings(), configuration.target())
-                .thenCompose(target -> ReplicationState.read(gateway.settings(bucket))
-                        .thenCompose(state -> new ReplicationLog(gateway, bucket)
-                                .exactBacklog()
-                                .thenApply(backlog -> of(bucket, configuration, target, state.with(backlog)))));
+        return read(gateway, bucket)
+                .thenCompose(status ->
+                        new ReplicationLog(gateway, bucket).exactBacklog().thenApply(status::with));
+    }
+
+    /** Returns up to {@code max} statuses in the order of {@link #SUMMARIES}, and then of their oldest changes. */
+    public static List<ReplicationStatus> mostUrgent(List<ReplicationStatus> all, long max) {
+        return all.stream()
+                .sorted(Comparator.comparingInt((ReplicationStatus one) -> SUMMARIES.indexOf(one.summary()))
+                        .thenComparingLong(one -> one.backlog.changes() == 0 ? Long.MAX_VALUE : one.backlog.oldestMs()))
+                .limit(max)
+                .toList();
+    }
+
+    private ReplicationStatus with(ReplicationState.Backlog other) {
+        return new ReplicationStatus(bucket, target, targetBucket, isComparing, other, problem, trouble);
+    }
+
+    /** Returns this status with a problem that has kept the gateway from storing a newer one. */
+    public ReplicationStatus stopped(String reason, long sinceMs) {
+        return new ReplicationStatus(
+                bucket, target, targetBucket, isComparing, backlog, reason, trouble.next(reason, backlog, sinceMs));
+    }
+
+    /** Returns this status without the names of objects. */
+    public ReplicationStatus withoutKeys() {
+        return with(new ReplicationState.Backlog(
+                backlog.changes(), backlog.bytes(), backlog.oldestMs(), backlog.failed(), List.of()));
     }
 
     /** Returns one of the words stopped, failing, comparing, behind and current. */

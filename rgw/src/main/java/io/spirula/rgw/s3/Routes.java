@@ -82,8 +82,8 @@ final class Routes {
             abac accelerate acl analytics annotation append attributes cors delete encryption intelligent-tiering
             inventory legal-hold lifecycle location logging metadataAnnotationTable metadataConfiguration
             metadataInventoryTable metadataJournalTable metadataTable metrics notification object-lock ownershipControls
-            policy policyStatus publicAccessBlock renameObject replication requestPayment restore retention select
-            session tagging torrent uploadId uploads usage versioning versions website
+            policy policyStatus publicAccessBlock renameObject replication replicationStatus requestPayment restore
+            retention select session tagging torrent uploadId uploads usage versioning versions website
             """.split("\\s+"));
 
     /** The query parameters of listings, which clients may send without a value. */
@@ -161,6 +161,10 @@ final class Routes {
                 PUT_BUCKET_REQUEST_PAYMENT,
                 "set_request_payment");
         add("bucket GET replication", BucketReplication.DOCUMENT::get, GET_REPLICATION_CONFIGURATION);
+        add(
+                "bucket GET replicationStatus",
+                BucketReplication::status,
+                onTarget(GET_REPLICATION_CONFIGURATION, LIST_BUCKET));
         add("bucket PUT replication", BucketReplication::put, PUT_REPLICATION_CONFIGURATION);
         add("bucket DELETE replication", BucketReplication::delete, PUT_REPLICATION_CONFIGURATION);
         UnsupportedBucketFeature accelerate = new UnsupportedBucketFeature("AccelerateConfiguration");

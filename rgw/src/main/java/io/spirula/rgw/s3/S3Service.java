@@ -15,13 +15,16 @@ import io.spirula.rgw.message.Request;
 import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.operation.NotificationEventResolver;
 import io.spirula.rgw.ratelimit.RateLimiter;
+import io.spirula.rgw.replication.ReplicationStatus;
 import io.spirula.rgw.s3.cors.Cors;
 import io.spirula.rgw.s3.logging.AccessLog;
 import io.spirula.rgw.s3.logging.LogObjectWriter;
 import io.spirula.rgw.s3.object.HttpTime;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +40,7 @@ public final class S3Service {
     private final IssuerCache issuers;
     private final RateLimiter limiter;
     private final S3ServiceOptions options;
+    private final Supplier<List<ReplicationStatus>> replicated;
     private final AccessLog log;
     private final RequestCounters counters;
     private final ErrorResponses errors;
@@ -59,7 +63,22 @@ public final class S3Service {
             Authenticator authenticator,
             RequestTargetParser targetParser,
             S3ServiceOptions options) {
-        this(gateway, reactor, authenticator, targetParser, options, null);
+        this(gateway, reactor, authenticator, targetParser, options, List::of, null);
+    }
+
+    /**
+     * Creates the handler of a gateway that replicates buckets to targets.
+     *
+     * @param replicated returns the statuses of these buckets, on any thread
+     */
+    public S3Service(
+            GatewayStorageLayer gateway,
+            Reactor reactor,
+            Authenticator authenticator,
+            RequestTargetParser targetParser,
+            S3ServiceOptions options,
+            Supplier<List<ReplicationStatus>> replicated) {
+        this(gateway, reactor, authenticator, targetParser, options, replicated, null);
     }
 
     /**
@@ -72,7 +91,9 @@ public final class S3Service {
             Authenticator authenticator,
             RequestTargetParser targetParser,
             S3ServiceOptions options,
+            Supplier<List<ReplicationStatus>> replicated,
             @Nullable S3Service main) {
+        this.replicated = replicated;
         AdmissionControl admission =
                 new AdmissionControl(reactor, gateway.tenants(), gateway.heapBytes(), gateway.hasLocalStore());
         this.issuers = main == null ? new IssuerCache(options.webIdentity(), gateway.clock()) : main.issuers;
@@ -81,7 +102,7 @@ public final class S3Service {
         this.options = options;
         Cors cors = new Cors(options.corsOrigins());
         this.limiter = main == null ? new RateLimiter(gateway.clock()) : main.limiter;
-        AdminApi admin = new AdminApi(new UserAdmin(gateway, options.userDefaults()), options.adminEntry());
+        AdminApi admin = new AdminApi(new UserAdmin(gateway, options.userDefaults()), options.adminEntry(), replicated);
         this.gateway = gateway;
         this.requestIds = new SplittableRandom(HexFormat.fromHexDigitsToLong(gateway.uniqueName(), 0, 16));
         this.targetParser = targetParser;
@@ -103,7 +124,7 @@ public final class S3Service {
 
     /** Returns the handler for a further reactor of this gateway. Rate limits and counters apply to both together. */
     public S3Service onReactor(GatewayStorageLayer layer, Reactor other, Authenticator itsAuthenticator) {
-        return new S3Service(layer, other, itsAuthenticator, targetParser, options, this);
+        return new S3Service(layer, other, itsAuthenticator, targetParser, options, replicated, this);
     }
 
     /** Returns the performance counters of the requests. */

@@ -207,6 +207,17 @@ public final class MultisiteAgent implements MultisiteCallbacks, AutoCloseable {
     }
 
     @Override
+    public boolean sharesWithSender(Bucket bucket, Bytes key) {
+        if (sendsToTarget(bucket)) {
+            return false;
+        }
+        String self = membership().self().id();
+        String sender = membership().period().home(bucket.documents()).master();
+        return Stream.of(zones.prefixes(bucket, self, sender), zones.prefixes(bucket, sender, self))
+                .allMatch(prefixes -> prefixes.stream().map(Bytes::of).anyMatch(key::startsWith));
+    }
+
+    @Override
     public void markForTarget(
             GatewayStorageLayer gateway,
             Bucket bucket,

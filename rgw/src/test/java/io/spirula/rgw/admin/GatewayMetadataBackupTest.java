@@ -14,6 +14,8 @@ import io.spirula.rgw.iam.IdentityPolicies;
 import io.spirula.rgw.keyring.KeyPurpose;
 import io.spirula.rgw.keyring.KeyRing;
 import io.spirula.rgw.keyring.RingKey;
+import io.spirula.rgw.replication.InMemoryReplication;
+import io.spirula.rgw.replication.ReplicationTarget;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
@@ -78,6 +80,23 @@ class GatewayMetadataBackupTest {
         assertThat(s3.send("PUT", "/removed/key").status()).isEqualTo(200);
         assertThat(s3.sendAs("carol", "GET", "/", "").status()).isEqualTo(200);
         assertThat(s3.sendAs("bob", "GET", "/", "").status()).isEqualTo(403);
+    }
+
+    @Test
+    void replicationTargetsAreEncryptedInABackupAndReturnWithTheRulesOfBuckets() {
+        var link = new InMemoryReplication();
+        link.enable("");
+        Bytes stored = GatewayMetadataBackup.CODEC.toBytes(
+                GatewayMetadataBackup.take(link.source.store.table(GatewayStorageLayer.ROOT))
+                        .join());
+        assertThat(stored.hex())
+                .doesNotContain(Bytes.of(InMemoryReplication.TARGET.url()).hex());
+
+        GatewayMetadataBackup.CODEC.fromBytes(stored).restore(s3.gateway).join();
+
+        assertThat(ReplicationTarget.list(s3.gateway.settings()).join()).containsExactly(InMemoryReplication.TARGET);
+        assertThat(ReplicationTarget.wasEverAdded(s3.gateway.settings())).isCompletedWithValue(true);
+        assertThat(s3.send("GET", "/bkt?replication").body()).contains("offsite");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.spirula.common.config;
 import static io.spirula.common.config.Option.SupportLevel.AT_START;
 import static io.spirula.common.config.Option.SupportLevel.LOCAL;
 import static io.spirula.common.config.OptionType.INT;
+import static io.spirula.common.config.OptionType.SECS;
 import static io.spirula.common.config.OptionType.SIZE;
 import static io.spirula.common.config.OptionType.UINT;
 
@@ -250,6 +251,10 @@ public final class RgwConf {
             .services("rgw")
             .seeAlso("rgw_enable_ops_log")
             .about("header in which a trusted proxy names the client's address");
+    public static final Setting<Duration> RGW_REPLICATION_WARN_AGE = ALL.seconds("rgw_replication_warn_age", SECS, 900)
+            .services("rgw")
+            .flags("runtime")
+            .about("seconds for which the replication to a target may be stopped, failing or behind; 0 for no warning");
     public static final Setting<Long> RGW_SYNC_MAX_BYTES_PER_SEC = ALL.integer("rgw_sync_max_bytes_per_sec", INT, 0)
             .min("0")
             .services("rgw")

@@ -14,5 +14,17 @@ public final class GatewayStatusKeys {
     /** The reason why the gateway cannot start. A gateway that serves does not report it. */
     public static final String START_FAILURE = "start_failure";
 
+    /**
+     * The buckets whose replication to a target has been stopped for too long: a line with their number, and a line for
+     * each of the first few. It is absent if there are none.
+     */
+    public static final String REPLICATION_STOPPED = "replication_stopped";
+
+    /** The buckets with changes that keep failing, in the form of {@link #REPLICATION_STOPPED}. */
+    public static final String REPLICATION_FAILING = "replication_failing";
+
+    /** The buckets whose backlog is too old, in the form of {@link #REPLICATION_STOPPED}. */
+    public static final String REPLICATION_BEHIND = "replication_behind";
+
     private GatewayStatusKeys() {}
 }

@@ -8,6 +8,7 @@ import { button, heading, icon, link } from '../ui/widgets.js';
 import { admin, mayChange, onStatus, s3, s3Document, scopeOf } from './gateway.js';
 import { deleteAll } from './operations.js';
 import { folderAddress, quotaText } from './parts.js';
+import { loadReplicated, troubleNotice } from './replication.js';
 import { Tasks, enqueue } from './tasks.js';
 import { all } from './xml.js';
 
@@ -108,10 +109,13 @@ export const bucketsPage = {
   path: '/buckets',
   title: 'Buckets',
   icon: 'bucket',
-  load: async () => (may(scopeOf('buckets'))
-    ? (await admin('GET', 'bucket', { stats: true })).map(fromStatistics)
-    : ownBuckets().catch(onStatus({ 403: null }))),
-  view: ({ data }) => [
+  load: () => Promise.all([
+    may(scopeOf('buckets'))
+      ? admin('GET', 'bucket', { stats: true }).then(list => list.map(fromStatistics))
+      : ownBuckets().catch(onStatus({ 403: null })),
+    loadReplicated(),
+  ]),
+  view: ({ data: [buckets, replicated] }) => [
     heading('Buckets', {
       actions: [
         !may(scopeOf('buckets')) && button('Open bucket', open, { icon: 'box-arrow-in-right' }),
@@ -119,6 +123,7 @@ export const bucketsPage = {
       ],
     }),
     h(Tasks),
-    bucketTable(data),
+    troubleNotice(replicated),
+    bucketTable(buckets),
   ],
 };

@@ -20,6 +20,7 @@ const LABELS = {
   'x-amz-version-id': 'Version',
   'x-amz-storage-class': 'Storage class',
   'x-amz-server-side-encryption': 'Encryption',
+  'x-amz-replication-status': 'Replication',
   'x-amz-expiration': 'Expiration',
   'x-amz-object-lock-mode': 'Retention',
   'x-amz-object-lock-retain-until-date': 'Retained until',

@@ -6,14 +6,15 @@ import { scopeOf } from './gateway.js';
 import { objectPage } from './object.js';
 import { objectsPage } from './objects.js';
 import { policiesPage } from './policies.js';
+import { replicationPage } from './replication.js';
 import { rulesPages } from './rules.js';
 import { settingsPage } from './settings.js';
 import { sitesPage } from './sites.js';
 import { userPage, usersPage } from './users.js';
 
 export const pages = [
-  bucketsPage, objectsPage, objectPage, settingsPage, ...rulesPages, usersPage, userPage, policiesPage, sitesPage,
-  encryptionPage,
+  bucketsPage, objectsPage, objectPage, settingsPage, ...rulesPages, replicationPage, usersPage, userPage, policiesPage,
+  sitesPage, encryptionPage,
 ].map(({ capability, load, view, ...page }) => ({
   ...page,
   group: page.icon && 'Object storage',

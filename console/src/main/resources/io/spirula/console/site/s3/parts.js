@@ -24,7 +24,9 @@ export function trailOf(bucket, key) {
     : [...trailOf(bucket, parent), [nameOf(parent).replace(/(?<=\S)\/$/, '') || bucket, folderAddress(bucket, parent)]];
 }
 
-export const bucketTabs = (bucket, current) => tabs(['Objects', 'Settings', 'Lifecycle', 'CORS'].map((label, i) =>
+const BUCKET_TABS = ['Objects', 'Settings', 'Lifecycle', 'CORS', 'Replication'];
+
+export const bucketTabs = (bucket, current) => tabs(BUCKET_TABS.map((label, i) =>
   [label, folderAddress(bucket) + (i > 0 ? `/${label.toLowerCase()}` : ''), label === current]));
 
 /** Returns the buttons for a list that the gateway pages, by the addresses of the pages that exist. */

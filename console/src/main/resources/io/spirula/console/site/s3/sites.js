@@ -1,10 +1,12 @@
-// The state of the replication to the other zones of a realm.
+// The state of the replication to the other zones of a realm, and to other S3 servers.
 import { get } from '../api.js';
 import { session } from '../session.js';
 import { bytes, count, dateTime, duration } from '../ui/format.js';
 import { table } from '../ui/table.js';
 import { badge, figures, heading, notice } from '../ui/widgets.js';
+import { isConnectionFailure } from './connection.js';
 import { admin } from './gateway.js';
+import { loadReplicated, replicatedTable } from './replication.js';
 
 /** Gateways report every few seconds. The rest allows for the browser's clock. */
 const STALE_MS = 120_000;
@@ -21,7 +23,8 @@ function state(zone, isStale) {
   return zone.pending_changes + zone.full_sync_buckets > 0 ? badge('warning', 'behind') : badge('success', 'caught up');
 }
 
-function view({ data: { realm, zone, master_zone: master, written_ms: reported, problems = [], zones = [] } }) {
+function view({ data: [sync, replicated] }) {
+  const { realm, zone, master_zone: master, written_ms: reported, problems = [], zones = [] } = sync;
   const isStale = Date.now() - reported > STALE_MS;
   const buckets = zones.flatMap(other => other.buckets.map(bucket => ({ zone: other.name, ...bucket })));
   const changes = { title: 'Changes to send', value: row => row.pending_changes, format: count, numeric: true };
@@ -58,6 +61,7 @@ function view({ data: { realm, zone, master_zone: master, written_ms: reported, 
         { title: 'Problem', value: row => row.problem, wrap: true, minor: true },
       ],
     }),
+    replicated && replicatedTable(replicated),
   ];
 }
 
@@ -67,6 +71,10 @@ export const sitesPage = {
   icon: 'globe2',
   capability: 'zone',
   periodMs: 5000,
-  load: () => (session.server === 'manager' ? get('api/rgw/multisite/sync_status') : admin('GET', 'sync')),
+  load: () => Promise.all([
+    session.server === 'manager' ? get('api/rgw/multisite/sync_status') : admin('GET', 'sync'),
+    // The manager also knows the zones if it has no connection to a gateway.
+    loadReplicated().catch(error => (isConnectionFailure(error) ? false : Promise.reject(error))),
+  ]),
   view,
 };

@@ -26,6 +26,7 @@ import io.spirula.rgw.lifecycle.LifecycleConfiguration;
 import io.spirula.rgw.lifecycle.LifecycleWorker;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.replication.ReplicationConfiguration;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.ScanPosition;
@@ -610,6 +611,22 @@ class ReplicationTest {
         cut(false);
         assertEqualZones();
         assertThat(current(b)).isEqualTo(fresh);
+    }
+
+    @Test
+    void noZoneExpiresAVersionThatTheReplicationTargetLacks() {
+        String rules = "<ReplicationConfiguration><Role>offsite</Role><Rule><Status>Enabled</Status>"
+                + "<Destination><Bucket>copy</Bucket></Destination></Rule></ReplicationConfiguration>";
+        setExpiration("<Days>1</Days>");
+        realm.await(a.gateway()
+                .buckets()
+                .update(a.bucket(VERSIONED), bucket -> ReplicationConfiguration.store(bucket, rules, Instant.EPOCH)));
+        ObjectVersion version = put(a, VERSIONED, "key", 10);
+        pass(10);
+        realm.zones.forEach(zone -> zone.clockAhead = Duration.ofDays(3));
+        realm.zones.forEach(this::applyLifecycle);
+        pass(5);
+        assertThat(current(a)).isEqualTo(version);
     }
 
     @Test

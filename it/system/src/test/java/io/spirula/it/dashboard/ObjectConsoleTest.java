@@ -8,6 +8,8 @@ import io.spirula.it.tier.SystemTest;
 import io.spirula.rgw.console.ConsoleClient;
 import io.spirula.rgw.console.ConsoleGateway;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.replication.ReplicationTarget;
 import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.SyncStatus;
 import io.spirula.rgw.zone.ZoneConfigStore;
@@ -367,6 +369,65 @@ class ObjectConsoleTest {
         user.awaitText("No gateway has reported since");
         assertThat(browser.text()).doesNotContain("caught up");
         user.assertNoProblems();
+    }
+
+    @Test
+    void theReplicationOfABucketShowsOnItsPagesAndBesideTheSites() {
+        List.of("ledger", "ledger-copy").forEach(bucket -> ok(root.s3("PUT", bucket, "", "", "")));
+        List.of("sent.txt", "refused.txt").forEach(key -> ok(root.s3("PUT", "ledger", key, "", "data")));
+        user.open("/buckets/ledger/replication");
+        user.awaitText("The bucket is not replicated");
+        var target = new ReplicationTarget(
+                "offsite",
+                gateway.s3Url(),
+                "us-east-1",
+                "copier",
+                "copier's secret",
+                List.of("admin"),
+                "",
+                false,
+                false);
+        gateway.storage()
+                .users()
+                .replace(
+                        null,
+                        new User("copier", "Copier")
+                                .withKey(new User.AccessKey(target.accessKey(), target.secretKey(), "", true)))
+                .join();
+        ReplicationTarget.replace(gateway.storage().settings(), target.name(), null, target)
+                .join();
+        ok(root.s3("PUT", "ledger-copy", "", "policy", """
+                {"Version": "2012-10-17", "Statement": [
+                  {"Effect": "Allow", "Principal": {"AWS": "arn:aws:iam:::user/copier"}, "Action": "s3:*",
+                   "Resource": ["arn:aws:s3:::ledger-copy", "arn:aws:s3:::ledger-copy/*"]},
+                  {"Effect": "Deny", "Principal": "*", "Action": "s3:PutObject",
+                   "Resource": "arn:aws:s3:::ledger-copy/refused.txt"}]}"""));
+        ok(root.s3("PUT", "ledger", "", "replication", """
+                <ReplicationConfiguration><Role>offsite</Role><Rule><Status>Enabled</Status>
+                <Destination><Bucket>ledger-copy</Bucket></Destination></Rule></ReplicationConfiguration>"""));
+        List.of("failing", "ledger-copy", "refused.txt", "AccessDenied").forEach(user::awaitText);
+        user.inspect("s3-replication");
+        user.press("refused.txt");
+        user.awaitText("FAILED");
+        user.open("/buckets/ledger/object?key=sent.txt");
+        user.awaitText("COMPLETED");
+        user.open("/sites");
+        List.of("offsite/ledger-copy", "AccessDenied").forEach(user::awaitText);
+        user.inspect("s3-replicated-buckets");
+        user.open("/buckets");
+        user.awaitText("The replication of 1 bucket is stopped or failing");
+        user.inspect("s3-replication-warning");
+        assertThat(ok(root.admin("GET", "replication", "")))
+                .contains("\"count\":1")
+                .doesNotContain("copier");
+
+        ok(root.s3("DELETE", "ledger", "", "replication", ""));
+        List.of("ledger", "ledger-copy")
+                .forEach(bucket -> ok(root.admin("DELETE", "bucket", "purge-objects=true&bucket=" + bucket)));
+        ok(root.admin("DELETE", "user", "uid=copier"));
+        user.open("/sites");
+        user.awaitText("No bucket is replicated");
+        user.assertNoProblems(404);
     }
 
     private static void report(long timeMs, SyncStatus.PeerZoneSyncStatus peer) {

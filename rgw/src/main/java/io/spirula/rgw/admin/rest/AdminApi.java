@@ -24,10 +24,12 @@ import io.spirula.rgw.operation.DeclaredRights;
 import io.spirula.rgw.operation.RequestAuthorization;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.Right;
+import io.spirula.rgw.replication.ReplicationStatus;
 import io.spirula.rgw.usage.UsageFilter;
 import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.SyncStatus;
 import io.spirula.rgw.zone.ZoneConfigStore;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -37,13 +39,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Answers the requests below {@code /admin}. Each needs a capability of the sender, such as users=write.
  *
  * @param entry the first part of the path (Ceph's rgw_admin_entry); empty to serve no administration
+ * @param replicated returns the statuses of the buckets that are replicated to targets
  */
-public record AdminApi(UserAdmin users, String entry) {
+public record AdminApi(UserAdmin users, String entry, Supplier<List<ReplicationStatus>> replicated) {
     /** A resource of the API, with the type of capability that it needs: "read" for GET, and otherwise "write". */
     private record AdminResource(
             String capability, BiFunction<AdminApiRequest, List<String>, CompletableFuture<Response>> handler) {}
@@ -69,6 +73,8 @@ public record AdminApi(UserAdmin users, String entry) {
             new AdminResource("zone", (call, path) -> zone(call, false)),
             "sync",
             new AdminResource("zone", (call, path) -> zone(call, true)));
+
+    private static final int DEFAULT_LISTED = 1000;
 
     /** The parameters that the ops log shows, by their names in radosgw-admin. Others may be secrets. */
     private static final List<String> LOGGED = List.of(
@@ -108,9 +114,11 @@ public record AdminApi(UserAdmin users, String entry) {
         });
     }
 
-    private static CompletableFuture<Response> run(AdminApiRequest call, List<String> path) {
-        AdminResource resource =
-                S3Error.METHOD_NOT_ALLOWED.throwIfNull(RESOURCES.get(path.isEmpty() ? "" : path.getFirst()));
+    private CompletableFuture<Response> run(AdminApiRequest call, List<String> path) {
+        String first = path.isEmpty() ? "" : path.getFirst();
+        AdminResource resource = first.equals("replication")
+                ? new AdminResource("buckets", (request, rest) -> replication(request))
+                : S3Error.METHOD_NOT_ALLOWED.throwIfNull(RESOURCES.get(first));
         Right needed = new Right.Capability(
                 resource.capability, !call.request().method().equals("GET"));
         RequestAuthorization authorization = call.context().authorization();
@@ -130,6 +138,18 @@ public record AdminApi(UserAdmin users, String entry) {
                 .put("cluster_id", cluster.map(Uuid::toString).orElse(""));
         return CompletableFuture.completedFuture(
                 call.respond(out.close().close().close().close()));
+    }
+
+    /** Handles {@code GET /admin/replication}: lists the buckets that are replicated to targets, most urgent first. */
+    private CompletableFuture<Response> replication(AdminApiRequest call) {
+        requireGet(call);
+        long max = call.parameters().number("max-entries", DEFAULT_LISTED);
+        S3Error.INVALID_ARGUMENT.throwIf(max < 0, "max-entries must not be negative.");
+        List<ReplicationStatus> all = replicated.get();
+        Instant now = call.gateway().clock().now();
+        Formatter out = call.formatter().openObject("replication").put("count", all.size());
+        out.objects("buckets", "bucket", ReplicationStatus.mostUrgent(all, max), status -> status.write(out, now));
+        return CompletableFuture.completedFuture(call.respond(out.close()));
     }
 
     private static CompletableFuture<Response> encryption(AdminApiRequest call) {

@@ -129,7 +129,7 @@ final class BucketReplicator {
         comparison = state.comparison();
         backlog = state.backlog();
         if (!state.holder().isEmpty()) {
-            target.takeOver();
+            target.takeOver(state.problem());
         }
     }
 

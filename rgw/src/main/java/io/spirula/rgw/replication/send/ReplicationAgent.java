@@ -15,6 +15,7 @@ import io.spirula.rgw.replication.ReplicationState;
 import io.spirula.rgw.replication.ReplicationStatus;
 import io.spirula.rgw.replication.ReplicationTarget;
 import io.spirula.rgw.store.CachedTable;
+import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -35,6 +36,9 @@ public final class ReplicationAgent implements AutoCloseable {
 
     /** The time after which the buckets are listed again although none is known to have changed. */
     private static final Duration LISTING_PERIOD = Duration.ofMinutes(1);
+
+    /** The shortest pause between two counts of a backlog that has no target. */
+    private static final Duration RECOUNT = Duration.ofSeconds(10);
 
     /** The number of idle buckets that are polled in a second, at most. */
     private static final int POLLS_PER_SECOND = 100;
@@ -165,6 +169,13 @@ public final class ReplicationAgent implements AutoCloseable {
 
         boolean isBusy;
         boolean isCleared;
+        boolean wasPolled;
+        long nextCountNanos = reactor.clock().nanoTime();
+
+        /** The reason why the polls have failed since {@link #failedMs}; empty if the last one has succeeded. */
+        String failure = "";
+
+        long failedMs;
 
         Watch(Bucket bucket, @Nullable ReplicationConfiguration configuration, @Nullable ReplicationTarget target) {
             this.bucket = bucket;
@@ -234,9 +245,34 @@ public final class ReplicationAgent implements AutoCloseable {
                     .start(
                             "replicate bucket " + bucket.qualifiedName(),
                             () -> work().exceptionally(BucketRegistry.ifRemoved(false))
-                                    .thenAccept(hadWork -> isBusy = hadWork),
+                                    .thenAccept(hadWork -> isBusy = hadWork)
+                                    .whenComplete((x, error) -> polled(error)),
                             () -> later(
                                     POLL.multipliedBy(isBusy ? 1 : 1 + watches.size() / POLLS_PER_SECOND), this::poll));
+        }
+
+        private void polled(@Nullable Throwable error) {
+            wasPolled = true;
+            failedMs = failure.isEmpty() ? gateway.clock().now().toEpochMilli() : failedMs;
+            failure = error == null ? "" : "cannot use the bucket's index: " + BackgroundTasks.reason(error);
+        }
+
+        /** Keeps the state of a bucket current whose target is missing, because its backlog still grows. */
+        private CompletableFuture<Boolean> countWithoutTarget(ReplicationConfiguration rules) {
+            long startNanos = reactor.clock().nanoTime();
+            return lease.read()
+                    .thenCompose(isFree -> !isFree || startNanos - nextCountNanos < 0
+                            ? completedFuture(false)
+                            : new ReplicationLog(gateway, bucket).backlog().thenCompose(backlog -> {
+                                long endNanos = reactor.clock().nanoTime();
+                                nextCountNanos = endNanos + Math.max(REST * (endNanos - startNanos), RECOUNT.toNanos());
+                                return isOpen()
+                                        ? lease.renew(
+                                                lease.state().comparison(),
+                                                backlog,
+                                                ReplicationStatus.missingTarget(rules))
+                                        : completedFuture(false);
+                            }));
         }
 
         private CompletableFuture<Boolean> work() {
@@ -244,7 +280,7 @@ public final class ReplicationAgent implements AutoCloseable {
                 return replicator.poll();
             }
             if (configuration != null) {
-                return lease.read().thenApply(x -> false);
+                return countWithoutTarget(configuration);
             }
             return (isCleared ? CompletableFuture.allOf() : clear()).thenApply(x -> false);
         }
@@ -291,7 +327,9 @@ public final class ReplicationAgent implements AutoCloseable {
 
         Optional<ReplicationStatus> status() {
             return Optional.ofNullable(configuration)
-                    .map(rules -> ReplicationStatus.of(bucket, rules, target, lease.state()));
+                    .filter(rules -> wasPolled) // Zeros would say that the target has everything.
+                    .map(rules -> ReplicationStatus.of(bucket, rules, target, lease.state()))
+                    .map(status -> failure.isEmpty() ? status : status.stopped(failure, failedMs));
         }
     }
 

@@ -69,8 +69,15 @@ final class SenderLease {
     CompletableFuture<Boolean> renew(
             ReplicationState.Comparison comparison, ReplicationState.Backlog backlog, String problem) {
         long startNanos = clock.nanoTime();
+        long nowMs = gateway.clock().now().toEpochMilli();
         var next = new ReplicationState(
-                name, state.renewal() + 1, gateway.clock().now().toEpochMilli(), comparison, backlog, problem);
+                name,
+                state.renewal() + 1,
+                nowMs,
+                comparison,
+                backlog,
+                problem,
+                state.trouble().next(problem, backlog, nowMs));
         return state.replace(gateway.settings(bucket), next).thenApply(held -> {
             wasRenewed = held;
             if (held) {

@@ -56,8 +56,13 @@ final class TargetAvailability {
         return !unsettled.containsKey(key);
     }
 
-    /** Sends nothing until the target has had time to finish the requests of an earlier sender. */
-    void takeOver() {
+    /**
+     * Sends nothing until the target has had time to finish the requests of an earlier sender.
+     *
+     * @param lastProblem the earlier sender's problem, which stands until a probe has ended
+     */
+    void takeOver(String lastProblem) {
+        problem = lastProblem;
         isUp = false;
         mustSettle = true;
     }

@@ -1,16 +1,23 @@
 package io.spirula.rgw.s3.replication;
 
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.format.Formatter;
 import io.spirula.common.http.message.Response;
+import io.spirula.common.json.JsonFormatter;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.BucketXmlConfiguration;
 import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.Right;
+import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.replication.ReplicationConfiguration;
+import io.spirula.rgw.replication.ReplicationStatus;
 import io.spirula.rgw.replication.ReplicationTarget;
 import io.spirula.rgw.xml.XmlElement;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads, replaces and removes the replication configurations of buckets. */
@@ -32,6 +39,27 @@ public final class BucketReplication {
 
     public static CompletableFuture<Response> delete(RequestContext call) {
         return store(call, 204, null);
+    }
+
+    /**
+     * Handles {@code GET /BUCKET?replicationStatus}, which S3 lacks: returns the state and the backlog as JSON. Only
+     * users who may list the whole bucket see the keys that have failed.
+     */
+    public static CompletableFuture<Response> status(RequestContext call) {
+        GatewayStorageLayer gateway = call.gateway();
+        call.bucketDocument(ReplicationConfiguration.DOCUMENT, S3Error.REPLICATION_CONFIGURATION_NOT_FOUND);
+        S3Error.INVALID_REQUEST.throwUnless(
+                gateway.replication().sendsToTarget(call.bucket()),
+                "Only the master zone of the bucket's zone group has the status of its replication.");
+        // A parameter such as prefix would satisfy a policy that permits only a part of the listing.
+        boolean showsKeys = Stream.of("prefix", "delimiter", "max-keys").noneMatch(call.query()::has)
+                && call.isAllowed(new Right.OnTarget(Action.LIST_BUCKET));
+        return ReplicationStatus.read(gateway, call.bucket()).thenApply(status -> {
+            Formatter out = JsonFormatter.compact().openObject("status");
+            (showsKeys ? status : status.withoutKeys())
+                    .write(out, gateway.clock().now());
+            return Response.of(200, "application/json", Bytes.of(out.close().toString()));
+        });
     }
 
     private static CompletableFuture<Response> store(RequestContext call, int status, @Nullable String text) {

@@ -32,6 +32,7 @@ final class SalvagedBucketIndex {
             TableSection.GARBAGE, "garbage collection entries",
             TableSection.REMOVED, "records of deletions for other zones",
             TableSection.PENDING, "sync log entries",
+            TableSection.COPY, "records of copies at the replication target",
             TableSection.LOG, "undelivered events and log records");
 
     private static final StorageUsage PLACEHOLDER = new StorageUsage(0, 0, 0, 0, 1);
