@@ -1,26 +1,27 @@
 package io.spirula.rgw.replication;
 
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.store.CellAddress;
-import java.util.concurrent.CompletableFuture;
-import java.util.Deque;
-import java.util.List;
-import java.util.Map;
-import io.spirula.rgw.store.RowCompareAndSet;
-import java.util.stream.Stream;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.store.CellAddress;
+import io.spirula.rgw.store.RowCompareAndSet;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
 /**
  * Removes the marks of one key that say nothing new. A key that is overwritten every second collects more marks during
  * a long outage of the target than an attempt can hold in memory, although only its last state has to be sent.
  */
 public final class MarkThinning {
     /**
-     * The number of vanished versions whose marks stay at each end of the key's history. The newest ones decide what
-     * is deleted, and one of the oldest ones may have been in flight when the outage began.
+     * The number of vanished versions whose marks stay at each end of the key's history. The newest ones decide what is
+     * deleted, and one of the oldest ones may have been in flight when the outage began.
      */
     static final int KEPT = 100;
 
@@ -67,7 +68,8 @@ public final class MarkThinning {
         List<ReplicationMark> marks = List.copyOf(ofVersion.values());
         // Only the newest of a key's null versions exists, wherever it is in the history.
         boolean hasVanished = ofVersion.containsKey(ReplicationMark.Kind.WRITTEN)
-                && (ofVersion.containsKey(ReplicationMark.Kind.REMOVED) || marks.getFirst().version().isNull());
+                && (ofVersion.containsKey(ReplicationMark.Kind.REMOVED)
+                        || marks.getFirst().version().isNull());
         boolean isNull = hasVanished && marks.getFirst().version().isNull();
         ofVersion.clear();
         boolean isNewestNull = isNull && !hasSeenNull;
@@ -85,15 +87,21 @@ public final class MarkThinning {
         if (repeated.isEmpty() && vanished.isEmpty()) {
             return CompletableFuture.allOf();
         }
-        List<CellAddress> records = vanished.stream().map(mark -> CopyRecord.cell(mark.order())).distinct().toList();
-        CompletableFuture<Map<CellAddress, Bytes>> read = records.isEmpty() ? completedFuture(Map.of()) : log.table().read(key, records);
+        List<CellAddress> records = vanished.stream()
+                .map(mark -> CopyRecord.cell(mark.order()))
+                .distinct()
+                .toList();
+        CompletableFuture<Map<CellAddress, Bytes>> read =
+                records.isEmpty() ? completedFuture(Map.of()) : log.table().read(key, records);
         return read.thenCompose(copies -> {
             RowCompareAndSet change = new RowCompareAndSet(key);
             vanished.removeIf(mark -> copies.containsKey(CopyRecord.cell(mark.order())));
             Stream.concat(repeated.stream(), vanished.stream()).forEach(mark -> change.remove(mark.cell()));
             repeated.clear();
             vanished.clear();
-            return change.values().isEmpty() ? CompletableFuture.allOf() : log.table().commit(change).thenAccept(held -> {});
+            return change.values().isEmpty()
+                    ? CompletableFuture.allOf()
+                    : log.table().commit(change).thenAccept(held -> {});
         });
     }
 }

@@ -78,17 +78,21 @@ public record ReplicationLog(GatewayStorageLayer gateway, Bucket bucket) {
     /** Returns the marks of a key, newest version first. Stops reading when it has more than {@code max}. */
     public CompletableFuture<List<ReplicationMark>> marksOf(Bytes key, int max) {
         List<ReplicationMark> marks = new ArrayList<>();
-        return eachPageOf(key, page -> completedFuture(marks.addAll(page) && marks.size() <= max)).thenApply(x -> marks);
+        return eachPageOf(key, page -> completedFuture(marks.addAll(page) && marks.size() <= max))
+                .thenApply(x -> marks);
     }
 
     /** Passes the marks of a key to a visitor page by page, newest version first, as long as that returns true. */
-    public CompletableFuture<Void> eachPageOf(Bytes key, Function<List<ReplicationMark>, CompletableFuture<Boolean>> visitor) {
+    public CompletableFuture<Void> eachPageOf(
+            Bytes key, Function<List<ReplicationMark>, CompletableFuture<Boolean>> visitor) {
         return AsyncLoop.follow(
                 new ScanPosition(TableSection.PENDING, key, ReplicationMark.PREFIX),
-                from -> table().scanUpTo(from.section(), key, from.column(), key, PAGE).thenCompose(read -> {
-                    Table.Page page = read.takeWhile(ReplicationMark::isMark);
-                    return visitor.apply(marksIn(page)).thenApply(goesOn -> Optional.ofNullable(goesOn ? from.after(page) : null));
-                }));
+                from -> table().scanUpTo(from.section(), key, from.column(), key, PAGE)
+                        .thenCompose(read -> {
+                            Table.Page page = read.takeWhile(ReplicationMark::isMark);
+                            return visitor.apply(marksIn(page))
+                                    .thenApply(goesOn -> Optional.ofNullable(goesOn ? from.after(page) : null));
+                        }));
     }
 
     private static List<ReplicationMark> marksIn(Table.Page page) {

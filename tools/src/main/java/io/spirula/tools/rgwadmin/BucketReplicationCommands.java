@@ -91,7 +91,10 @@ final class BucketReplicationCommands {
                 .end("Rule");
         XmlElement document =
                 XmlElement.parse(xml.end(ReplicationConfiguration.ROOT).toBytes(), ReplicationConfiguration.ROOT);
-        String text = session.await("ERROR: ", () -> BucketReplication.check(session.gateway(), bucket, document));
+        String text = session.await(
+                "ERROR: ",
+                () -> BucketReplication.check(
+                        session.gateway().store(), session.gateway().settings(), bucket, document));
         if (!session.isForced()) {
             Bucket planned = ReplicationConfiguration.store(
                     bucket, text, session.gateway().clock().now());

@@ -6,6 +6,7 @@ import io.spirula.common.http.message.Response;
 import io.spirula.common.json.JsonFormatter;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.gateway.NamedDocumentStore;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.BucketXmlConfiguration;
 import io.spirula.rgw.operation.RequestContext;
@@ -14,6 +15,7 @@ import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.replication.ReplicationConfiguration;
 import io.spirula.rgw.replication.ReplicationStatus;
 import io.spirula.rgw.replication.ReplicationTarget;
+import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.xml.XmlElement;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +35,7 @@ public final class BucketReplication {
 
     public static CompletableFuture<Response> put(RequestContext call) {
         return call.xml(ReplicationConfiguration.ROOT)
-                .thenCompose(document -> check(call.gateway(), call.bucket(), document))
+                .thenCompose(document -> check(call.gateway().store(), call.settings(), call.bucket(), document))
                 .thenCompose(text -> store(call, 200, text));
     }
 
@@ -70,19 +72,19 @@ public final class BucketReplication {
     }
 
     /** Returns the text to store for a document. Fails with an S3Exception unless the bucket may have it. */
-    public static CompletableFuture<String> check(GatewayStorageLayer gateway, Bucket bucket, XmlElement document) {
+    public static CompletableFuture<String> check(
+            GatewayStore store, NamedDocumentStore settings, Bucket bucket, XmlElement document) {
         ReplicationConfiguration configuration = ReplicationConfiguration.parse(document, Instant.EPOCH);
         S3Error.INVALID_REQUEST.throwUnless(
-                gateway.store().excludesOldRelease(), "Replication needs the upgrade of the gateways to be finalized.");
-        return ReplicationTarget.find(gateway.settings(), configuration.target())
-                .thenApply(stored -> {
-                    ReplicationTarget target = configuration.require(stored, bucket);
-                    S3Error.INVALID_ARGUMENT.throwIf(
-                            !target.deletesVersions()
-                                    && configuration.rules().stream()
-                                            .anyMatch(rule -> Boolean.TRUE.equals(rule.versionDeletions())),
-                            "DeleteReplication needs a target that an administrator has given --delete-versions.");
-                    return DOCUMENT.text(document);
-                });
+                store.excludesOldRelease(), "Replication needs the upgrade of the gateways to be finalized.");
+        return ReplicationTarget.find(settings, configuration.target()).thenApply(stored -> {
+            ReplicationTarget target = configuration.require(stored, bucket);
+            S3Error.INVALID_ARGUMENT.throwIf(
+                    !target.deletesVersions()
+                            && configuration.rules().stream()
+                                    .anyMatch(rule -> Boolean.TRUE.equals(rule.versionDeletions())),
+                    "DeleteReplication needs a target that an administrator has given --delete-versions.");
+            return DOCUMENT.text(document);
+        });
     }
 }
