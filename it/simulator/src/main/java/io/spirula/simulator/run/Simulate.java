@@ -7,6 +7,7 @@ import io.spirula.simulator.fs.FileSystemRun;
 import io.spirula.simulator.fs.LargeDirectoriesRun;
 import io.spirula.simulator.fs.SubvolumeRun;
 import io.spirula.simulator.store.SimulateStore;
+import io.spirula.simulator.zones.BucketReplicationRun;
 import io.spirula.simulator.zones.SimulateZones;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +20,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * (or continues), and prints the command that repeats it; with {@code --shrink}, that of the smallest failing run that
  * was found. With {@code fs} as the first word, it simulates a {@linkplain FileSystemRun file system} instead, with
  * {@code directories}, {@linkplain LargeDirectoriesRun large directories}, with {@code images} and {@code subvolumes},
- * the manager's work on {@linkplain ImageTaskRun rbd images} and {@linkplain SubvolumeRun subvolumes}, and with
- * {@code large}, a {@linkplain LargeClusterRun cluster of several racks}.
+ * the manager's work on {@linkplain ImageTaskRun rbd images} and {@linkplain SubvolumeRun subvolumes}, with
+ * {@code replication}, the {@linkplain BucketReplicationRun replication of a bucket}, and with {@code large}, a
+ * {@linkplain LargeClusterRun cluster of several racks}.
  */
 public final class Simulate {
     private Simulate() {}
@@ -35,6 +37,7 @@ public final class Simulate {
                     case "subvolumes" -> SubvolumeRun.run(words.subList(1, words.size()));
                     case "large" -> LargeClusterRun.run(words.subList(1, words.size()));
                     case "monitors" -> SimulateMonitors.run(words.subList(1, words.size()));
+                    case "replication" -> BucketReplicationRun.run(words.subList(1, words.size()));
                     case "striper" -> SimulateStriper.run(words.subList(1, words.size()));
                     case "store" -> SimulateStore.run(words.subList(1, words.size()));
                     default -> run(words);

@@ -179,6 +179,11 @@ record FaultInjectingZoneStore(GatewayStore store, SimZone zone, SimHost host, R
     }
 
     @Override
+    public boolean isLocal() {
+        return zone.isLocal;
+    }
+
+    @Override
     public boolean isSamePool(String place, String other) {
         return store.isSamePool(place, other);
     }

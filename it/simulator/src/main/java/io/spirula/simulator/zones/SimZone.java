@@ -73,8 +73,16 @@ final class SimZone {
     /** Gets each change when the store has answered it, before the gateway learns of that. */
     Consumer<RowCompareAndSet> afterCommit = _ -> {};
 
+    /** Whether the store says that only one gateway can have it, as that of a standalone gateway does. */
+    boolean isLocal;
+
+    /** Gets each gateway whose process has started. */
+    Consumer<GatewayHost> afterStart = _ -> {};
+
+    /** The store that starting gateways open, unless the zone has a cluster. */
+    MemoryStore memory = new MemoryStore();
+
     private final SimRealm realm;
-    private final MemoryStore memory = new MemoryStore();
 
     /** A gateway's host, with the process that runs on it. */
     final class GatewayHost implements Clock {
@@ -114,6 +122,7 @@ final class SimZone {
                     opened.gateway().enableCache();
                     opened.start();
                     site = opened;
+                    afterStart.accept(this);
                 }
             });
         }

@@ -29,7 +29,7 @@ class IdentityHashTest {
     Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = {"--gateways 3 --seed 1", "fs --seed 1"})
+    @ValueSource(strings = {"--gateways 3 --seed 1", "fs --seed 1", "replication --seed 1"})
     void aRunDoesNotDependOnIdentityHashCodes(String arguments) throws Exception {
         assertThat(traces(ALL_EQUAL, arguments)).hasSize(1).isEqualTo(traces(COUNTED, arguments));
     }

@@ -35,6 +35,9 @@ import java.util.stream.Collectors;
 final class BucketReplicator {
     private static final Duration COMPARISON_PERIOD = Duration.ofDays(1);
 
+    /** The time from the first comparison to the second one, which finds writes that began before the rules changed. */
+    private static final Duration FIRST_PERIOD = Duration.ofMinutes(10);
+
     /** The factor between the time that reading the whole sync log has taken, and the pause before it is read again. */
     private static final int REST = 10;
 
@@ -134,9 +137,9 @@ final class BucketReplicator {
     }
 
     private boolean isDue(ReplicationState.Comparison last) {
+        Duration period = last.isFirst() ? FIRST_PERIOD : COMPARISON_PERIOD;
         return !last.configuration().equals(configuration)
-                || last.after() == null
-                        && Math.abs(link.now().toEpochMilli() - last.beganMs()) >= COMPARISON_PERIOD.toMillis();
+                || last.after() == null && Math.abs(link.now().toEpochMilli() - last.beganMs()) >= period.toMillis();
     }
 
     private CompletableFuture<Boolean> hasWork() {
@@ -274,7 +277,7 @@ final class BucketReplicator {
 
     /** Waits for slots, and starts to send a key. Returns false if the pass has to stop. */
     private CompletableFuture<Boolean> send(Bytes key, long bytes) {
-        if (inFlight.contains(key) || !target.isSettled(key)) {
+        if (inFlight.contains(key)) {
             return completedFuture(true);
         }
         return slots.acquire(bytes).thenApply(hasSlots -> {
@@ -297,7 +300,7 @@ final class BucketReplicator {
 
     private CompletableFuture<Void> replicate(Bytes key) {
         Function<Throwable, CompletableFuture<Void>> blame =
-                error -> isActive() ? target.blame(key, error) : CompletableFuture.failedFuture(error);
+                error -> isActive() ? target.blame(error) : CompletableFuture.failedFuture(error);
         // The agent notices a change of the bucket only after a while.
         return link.gateway()
                 .buckets()

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,11 @@ final class CopySearch {
 
     private static final VersionOutline MERGED = new VersionOutline(CopyRecord.MERGED, true, 0, "", Instant.EPOCH);
 
+    /** The bounds of the time that a request which was in flight at the removal of its version may still take. */
+    private static final Duration LONGEST_REQUEST = Duration.ofMinutes(5);
+
+    private static final long SLOWEST_BYTES_PER_SECOND = 100_000;
+
     private static final int FIRST_PAGE = 16;
     private static final int PAGE = 1000;
 
@@ -46,9 +53,6 @@ final class CopySearch {
 
     /** The versions of the key at the target as far as they have been read, newest first. */
     private final List<VersionOutline> found = new ArrayList<>();
-
-    /** The id of the target's current version if it has a legal hold, which a request without a record may have set. */
-    private @Nullable String heldId;
 
     /** Thrown if the target has lost a copy, so that all versions of the key have to be compared. */
     static final class CopyLost extends RuntimeException {
@@ -73,9 +77,6 @@ final class CopySearch {
     CompletableFuture<Optional<VersionOutline>> run() {
         return remote.head(key).thenCompose(head -> {
             Optional<VersionOutline> current = head.map(TargetBucket.Head::version);
-            heldId = head.filter(TargetBucket.Head::hasLegalHold)
-                    .map(held -> held.version().id())
-                    .orElse(null);
             CompletableFuture<Void> read = needsListing(current) ? list() : CompletableFuture.allOf();
             return read.thenCompose(x -> {
                         // MinIO leaves some keys out of its listings.
@@ -85,7 +86,7 @@ final class CopySearch {
                         return dropLostCopies(current);
                     })
                     .thenCompose(x -> adoptVersions())
-                    .thenRun(() -> adoptGoneVersions(head))
+                    .thenCompose(x -> adoptGoneVersions(head))
                     .thenApply(x -> current);
         });
     }
@@ -98,7 +99,7 @@ final class CopySearch {
         List<SourceVersion> unsent = history.unsent();
         Set<String> written = history.ordersOf(ReplicationMark.Kind.WRITTEN);
         Map<String, VersionOutline> gone = unrecordedGoneVersions();
-        if (isWhole && !history.copies().isEmpty()
+        if (isWhole && !(history.copies().isEmpty() && gone.isEmpty())
                 || unsent.stream().anyMatch(version -> history.copy(version.order()) != null)
                 || !written.containsAll(gone.keySet())) {
             return true;
@@ -106,10 +107,10 @@ final class CopySearch {
         if (current.isPresent()) {
             return owner(current.get()) == null;
         }
-        SourceVersion last = history.lastSent();
         return Stream.concat(unsent.stream().map(SourceVersion::outline), gone.values().stream())
                         .anyMatch(VersionOutline::deleteMarker)
-                || (last == null ? unsent.size() > 1 : !last.outline().deleteMarker());
+                || unsent.size() > 1
+                || history.lastSent() != null;
     }
 
     private Map<String, VersionOutline> unrecordedGoneVersions() {
@@ -204,20 +205,18 @@ final class CopySearch {
         Map<String, String> owners = owners();
         VersionOutline top = candidates.getLast();
         return align(unsent, candidates, owners)
-                .thenCompose(copies ->
-                        copies.isEmpty() || isCredible(unsent.get(copies.size() - 1), copies.getLast(), top, owners)
-                                ? completedFuture(copies)
-                                : align(unsent, List.of(top), owners))
-                .thenAccept(copies -> {
-                    for (int i = 0; i < copies.size(); i++) {
-                        adopt(unsent.get(i), copies.get(i));
-                    }
-                });
+                .thenCompose(copies -> copies.size() < unsent.size()
+                                || isCredible(unsent.get(copies.size() - 1), copies.getLast(), top, owners)
+                        ? completedFuture(copies)
+                        : align(unsent, List.of(top), owners))
+                .thenCompose(copies -> AsyncLoop.each(
+                        IntStream.range(0, copies.size()).boxed().toList(), i -> adopt(unsent.get(i), copies.get(i))));
     }
 
     /**
-     * Returns whether a match may lie below the target's newest version. An equal object there may instead be the copy
-     * of an earlier version whose deletion was not replicated, unless the versions above it came later.
+     * Returns whether the last version's match may lie below the target's newest version. An equal object there may
+     * instead be the copy of an earlier version whose deletion was not replicated, unless the versions above it came
+     * later.
      */
     private boolean isCredible(
             SourceVersion version, VersionOutline copy, VersionOutline top, Map<String, String> owners) {
@@ -229,11 +228,17 @@ final class CopySearch {
 
     /** Returns whether a version at the target was written after one here, beyond any doubt about the clocks. */
     static boolean isClearlyNewer(TargetBucket remote, VersionOutline here, VersionOutline there) {
-        return remote.delay(here, there).compareTo(MARGIN) > 0;
+        return !hasTimeOf(here, there) && remote.delay(here, there).compareTo(MARGIN) > 0;
     }
 
     private boolean isClearlyOlder(VersionOutline here, VersionOutline there) {
-        return remote.delay(here, there).plus(MARGIN).isNegative();
+        return !hasTimeOf(here, there) && remote.delay(here, there).plus(MARGIN).isNegative();
+    }
+
+    /** Returns whether a version has been imported from another one, and so has a time of the target's clock. */
+    private static boolean hasTimeOf(VersionOutline here, VersionOutline there) {
+        return here.etag().equals(there.etag())
+                && here.modified().getEpochSecond() == there.modified().getEpochSecond();
     }
 
     /** Returns the copies of as many versions from the first one on as the candidates have in the same order. */
@@ -290,10 +295,11 @@ final class CopySearch {
                 }));
     }
 
-    /** Returns whether a response has a version's user-defined metadata and no other. */
+    /** Returns whether a response has a version's headers, and no other user-defined metadata. */
     static boolean hasSameMetadata(ObjectVersion version, Headers headers) {
-        return Stream.concat(version.headers().keySet().stream(), headers.names().stream())
-                .filter(name -> name.startsWith("x-amz-meta-"))
+        return Stream.concat(
+                        version.headers().keySet().stream(),
+                        headers.names().stream().filter(name -> name.startsWith("x-amz-meta-")))
                 .allMatch(name -> isSameValue(version.headers().get(name), headers.get(name)));
     }
 
@@ -307,40 +313,77 @@ final class CopySearch {
         return !own.matches("[ -~]*") || own.replace(" ", "").equals(other.replace(" ", ""));
     }
 
-    private void adopt(SourceVersion version, VersionOutline copy) {
+    private CompletableFuture<Void> adopt(SourceVersion version, VersionOutline copy) {
         CopyRecord earlier = history.copy(version.order());
-        boolean mayHaveOldTags = history.ordersOf(ReplicationMark.Kind.EDITED).contains(version.order());
-        CopyRecord.Settings settings = earlier != null && earlier.id().equals(copy.id())
-                ? earlier.settings()
-                : mayHaveOldTags ? unknownSettings(copy) : CopyRecord.Settings.NONE;
-        history.recordCopy(version.order(), version.outline().isNull(), copy.id(), copy.etag(), settings);
+        CompletableFuture<CopyRecord.Settings> settings;
+        if (earlier != null && earlier.id().equals(copy.id())) {
+            settings = completedFuture(earlier.settings());
+        } else if (copy.deleteMarker()) {
+            settings = completedFuture(CopyRecord.Settings.NONE);
+        } else {
+            settings = link.find(key, version)
+                    .thenCompose(whole -> remote.tags(key, copy.id())
+                            .thenCompose(tags -> settingsOf(
+                                    copy,
+                                    tags.equals(whole.tags())
+                                            ? CopyRecord.Settings.of(whole).tags()
+                                            : VersionEdit.UNKNOWN_TAGS)));
+        }
+        return settings.thenCompose(known -> adopt(version.order(), version.outline(), copy, known));
     }
 
-    private CopyRecord.Settings unknownSettings(VersionOutline copy) {
-        return new CopyRecord.Settings(
-                VersionEdit.UNKNOWN.tags(), "", "", copy.id().equals(heldId));
+    /** Returns the settings of a copy that is being adopted. Its retention is left out, and so is sent again. */
+    private CompletableFuture<CopyRecord.Settings> settingsOf(VersionOutline copy, String tags) {
+        CompletableFuture<Optional<TargetBucket.Head>> head = link.bucket().objectLock() && !copy.deleteMarker()
+                ? remote.head(key, copy.id())
+                : completedFuture(Optional.empty());
+        return head.thenApply(found -> new CopyRecord.Settings(
+                tags, "", "", found.isPresent() && found.get().hasLegalHold()));
+    }
+
+    /** Records a copy, after it has aborted an upload that the copy makes useless. */
+    private CompletableFuture<Void> adopt(
+            String order, VersionOutline version, VersionOutline copy, CopyRecord.Settings settings) {
+        return VersionUpload.abort(remote, key, history.upload(order))
+                .thenRun(() -> history.recordCopy(order, version.isNull(), copy.id(), copy.etag(), settings));
     }
 
     /** Records the copies of versions that were removed here before their copies had records. */
-    private void adoptGoneVersions(Optional<TargetBucket.Head> head) {
+    private CompletableFuture<Void> adoptGoneVersions(Optional<TargetBucket.Head> head) {
         Set<String> owned = new HashSet<>(owners().keySet());
         Set<String> written = history.ordersOf(ReplicationMark.Kind.WRITTEN);
         Map<String, VersionOutline> byId = new HashMap<>();
         found.forEach(version -> byId.put(version.id(), version));
         boolean hidesEtag = head.isPresent() && head.get().headers().has(VersionUpload.ENCRYPTION);
-        unrecordedGoneVersions().forEach((order, gone) -> {
+        return AsyncLoop.each(unrecordedGoneVersions().entrySet(), entry -> {
+            String order = entry.getKey();
+            VersionOutline gone = entry.getValue();
             // Of a version that was sent, only the last request can lack its record.
             int depth = written.contains(order) ? 1 : FIRST_PAGE;
             Stream<VersionOutline> equal = found.stream()
                     .limit(depth)
                     .filter(candidate -> gone.hasShapeOf(candidate)
                             && !isClearlyOlder(gone, candidate)
+                            && !isAfterLastChange(candidate)
                             && (gone.etag().equals(candidate.etag()) || hidesEtag && written.contains(order)));
-            Stream.concat(Stream.ofNullable(byId.get(gone.id())).filter(gone::isSameAs), equal)
+            return Stream.concat(Stream.ofNullable(byId.get(gone.id())).filter(gone::isSameAs), equal)
                     .filter(candidate -> owned.add(identity(remote, candidate.id(), candidate.etag())))
                     .findFirst()
-                    .ifPresent(copy ->
-                            history.recordCopy(order, gone.isNull(), copy.id(), copy.etag(), unknownSettings(copy)));
+                    .map(copy -> settingsOf(copy, "").thenCompose(settings -> adopt(order, gone, copy, settings)))
+                    .orElse(CompletableFuture.allOf());
         });
+    }
+
+    /**
+     * Returns whether a version at the target is too new to be the copy of a removed one. Then this bucket has been
+     * restored from a backup, and the version has been written since.
+     */
+    private boolean isAfterLastChange(VersionOutline there) {
+        Instant last = history.marks().stream()
+                .map(ReplicationMark::since)
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+        Duration transfer = LONGEST_REQUEST.plusSeconds(there.size() / SLOWEST_BYTES_PER_SECOND);
+        return remote.delay(new VersionOutline("", false, 0, "", last), there).compareTo(transfer) > 0;
     }
 }

@@ -15,7 +15,9 @@ import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
+import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
@@ -30,6 +32,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +49,9 @@ final class KeyHistory {
     private final String destination;
     private final List<ReplicationMark> marks;
     private final int limit;
+
+    /** The sort keys of the versions that have a mark of their writing. */
+    private final Set<String> written;
 
     /** The versions by their sort keys, so newest first. */
     private final NavigableMap<String, SourceVersion> versions = new TreeMap<>();
@@ -71,9 +77,10 @@ final class KeyHistory {
     private KeyHistory(BucketLink link, Bytes key, List<ReplicationMark> marks, int limit) {
         this.link = link;
         this.key = key;
-        this.marks = marks;
+        this.marks = new ArrayList<>(marks);
         this.limit = limit;
         destination = link.destination();
+        written = new HashSet<>(ordersOf(ReplicationMark.Kind.WRITTEN));
     }
 
     /**
@@ -173,6 +180,32 @@ final class KeyHistory {
         return marks;
     }
 
+    /**
+     * Gives a version a mark of its writing unless it has one, by which its copy is recognized even after it is gone.
+     */
+    void markAsWritten(SourceVersion version) {
+        if (written.add(version.order())) {
+            ReplicationMark mark =
+                    link.log().newMark(key, version.order(), ReplicationMark.Kind.WRITTEN, version.outline());
+            mark.addTo(change());
+            marks.add(mark);
+        }
+    }
+
+    /** Removes each mark, or notes a failure in it if its sort key has a reason. The changes must be the last ones. */
+    void finishMarks(Map<String, String> reasons) {
+        Instant now = link.now();
+        // The fence is the first mark, so it goes last.
+        for (ReplicationMark mark : marks.reversed()) {
+            String reason = reasons.get(mark.order());
+            if (reason == null) {
+                change().remove(mark.cell());
+            } else {
+                mark.failed(reason, now).addTo(change());
+            }
+        }
+    }
+
     /** Returns whether a mark asks for a comparison of all versions. */
     boolean isChecked() {
         return marks.stream().anyMatch(mark -> mark.kind() == ReplicationMark.Kind.CHECK);
@@ -198,11 +231,12 @@ final class KeyHistory {
      */
     List<String> obsoleteRecords() {
         Set<String> removed = ordersOf(ReplicationMark.Kind.REMOVED);
-        String newestNull = marks.stream()
-                .filter(mark -> mark.kind() != ReplicationMark.Kind.CHECK
-                        && mark.version().isNull())
-                .map(ReplicationMark::order)
-                .findFirst()
+        String newestNull = Stream.concat(
+                        marks.stream().filter(mark -> mark.version().isNull()).map(ReplicationMark::order),
+                        versions().stream()
+                                .filter(version -> version.outline().isNull())
+                                .map(SourceVersion::order))
+                .min(Comparator.naturalOrder())
                 .orElse(null);
         return stored.entrySet().stream()
                 .filter(entry -> !versions.containsKey(entry.getKey()))
@@ -300,6 +334,11 @@ final class KeyHistory {
         record(order, new CopyRecord(destination, ++sequence, isOfNull, id, etag, "", settings));
     }
 
+    /** Records that a copy is out of order whatever happens to the older versions, before it is deleted. */
+    void recordMisplaced(String order, CopyRecord copy) {
+        record(order, new CopyRecord(destination, -1, copy.isOfNull(), copy.id(), copy.etag(), "", copy.settings()));
+    }
+
     /** Returns the tags and locks with which the multipart upload of a version's incomplete copy has begun. */
     Optional<CopyRecord.Settings> settingsOfUpload(String order) {
         return Optional.ofNullable(copies.get(order))
@@ -324,15 +363,22 @@ final class KeyHistory {
         copies.compute(order, (x, old) -> copy);
     }
 
-    /** Returns the change that the next {@link #save} commits. */
-    RowCompareAndSet change() {
+    /**
+     * Returns the change that the next {@link #save} commits. Each attempt ends by changing all marks, so the first
+     * mark fences off an attempt that another one has overtaken.
+     */
+    private RowCompareAndSet change() {
         if (unsaved.isEmpty() || unsaved.getLast().values().size() >= MAX_CELLS_OF_A_COMMIT) {
-            unsaved.add(new RowCompareAndSet(key));
+            ReplicationMark fence = marks.getFirst();
+            Optional<Bytes> value =
+                    fence.addTo(new RowCompareAndSet(key)).values().get(fence.cell());
+            unsaved.add(new RowCompareAndSet(key)
+                    .expect(fence.cell(), requireNonNull(value).orElseThrow()));
         }
         return unsaved.getLast();
     }
 
-    /** Stores the changes. Fails with {@link VersionReplacedException} if another gateway has changed a record. */
+    /** Stores the changes. Fails with {@link VersionReplacedException} if another attempt has come between. */
     CompletableFuture<Void> save() {
         return AsyncLoop.whileTrue(() -> unsaved.isEmpty()
                 ? completedFuture(false)

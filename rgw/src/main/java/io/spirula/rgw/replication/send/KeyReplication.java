@@ -16,7 +16,7 @@ import io.spirula.rgw.replication.ReplicationRule;
 import io.spirula.rgw.replication.VersionOutline;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.stream.BackgroundTasks;
-import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -183,6 +183,7 @@ final class KeyReplication {
     private CompletableFuture<Void> sendVersions() {
         return AsyncLoop.each(history.unsent(), source -> {
             requireNothingNewer(source);
+            history.markAsWritten(source);
             return removeMisplacedCopy(source)
                     .thenCompose(x -> history.save())
                     .thenCompose(x -> link.find(key, source))
@@ -210,8 +211,9 @@ final class KeyReplication {
                 || source.settings().legalHold()) {
             return CompletableFuture.allOf();
         }
+        history.recordMisplaced(source.order(), misplaced);
         return history.save()
-                .thenCompose(x -> delete(misplaced.id()))
+                .thenCompose(x -> deleteVersion(misplaced))
                 .thenRun(() -> history.record(source.order(), null));
     }
 
@@ -285,36 +287,58 @@ final class KeyReplication {
     }
 
     private CompletableFuture<Void> sendDeletions() {
-        List<String> obsolete = history.obsoleteRecords();
-        boolean isDeleted = isPlain()
-                && deletions != null
-                && deletions.deleteMarkers()
-                && history.versions().isEmpty()
-                && !history.ordersOf(ReplicationMark.Kind.REMOVED).isEmpty();
-        return AsyncLoop.each(
-                obsolete,
+        List<String> obsolete = new ArrayList<>(history.obsoleteRecords());
+        history.versions().stream()
+                .filter(version ->
+                        !version.isWanted() && !history.upload(version.order()).isEmpty())
+                .forEach(version -> obsolete.add(version.order()));
+        CompletableFuture<Boolean> isDeleted = deletesCurrent()
+                ? succeeds(() -> history.save().thenCompose(x -> delete("")), this::failUnfinished)
+                : completedFuture(true);
+        return isDeleted.thenCompose(ok -> AsyncLoop.each(
+                ok ? obsolete : List.of(),
                 order -> succeeds(
-                        () -> {
-                            CopyRecord copy = history.copy(order);
-                            boolean byId =
-                                    copy != null && !copy.isMerged() && !history.passOn(order) && deletesVersions();
-                            if (!byId
-                                    && !(isDeleted && isCurrent(copy))
-                                    && history.upload(order).isEmpty()) {
-                                history.record(order, null);
-                                return CompletableFuture.allOf();
-                            }
-                            return history.save()
-                                    .thenCompose(x -> copy == null
-                                            ? VersionUpload.abort(remote, key, history.upload(order))
-                                            : byId ? deleteVersion(copy) : delete(""))
-                                    .thenRun(() -> history.record(order, null));
-                        },
+                        () -> discard(order).thenRun(() -> history.record(order, null)),
                         // The record stays obsolete only with the mark that has made it so.
                         reason -> history.marks().stream()
                                 .filter(mark -> mark.order().equals(order)
-                                        || mark.version().isNull())
-                                .forEach(mark -> failures.put(mark.order(), reason))));
+                                        || mark.version().isNull()
+                                        || mark.order().equals(WHOLE_KEY))
+                                .forEach(mark -> failures.put(mark.order(), reason)))));
+    }
+
+    /**
+     * Returns whether an object without versions has been deleted, and the target has its copy, or an object that its
+     * copy would have replaced.
+     */
+    private boolean deletesCurrent() {
+        if (!isPlain()
+                || deletions == null
+                || !deletions.deleteMarkers()
+                || !history.versions().isEmpty()
+                || current.isEmpty()) {
+            return false;
+        }
+        VersionOutline there = current.get();
+        boolean isCopy = history.copies().values().stream().anyMatch(this::isCurrent);
+        return history.marks().stream()
+                .filter(mark -> mark.kind() == ReplicationMark.Kind.REMOVED)
+                .map(ReplicationMark::version)
+                .anyMatch(removed -> isCopy
+                        || (deletions.existing()
+                                        || !removed.modified()
+                                                .isBefore(link.configuration().since()))
+                                && !CopySearch.isClearlyNewer(remote, removed, there));
+    }
+
+    /** Removes what a record stands for at the target, as far as the rules allow. */
+    private CompletableFuture<Void> discard(String order) {
+        CopyRecord copy = history.copy(order);
+        if (copy == null) {
+            return VersionUpload.abort(remote, key, history.upload(order));
+        }
+        boolean byId = !copy.isMerged() && !history.passOn(order) && deletesVersions();
+        return byId ? history.save().thenCompose(x -> deleteVersion(copy)) : CompletableFuture.allOf();
     }
 
     /** Deletes a copy. Its version was deleted here, so the release of a legal hold may not have been sent yet. */
@@ -341,30 +365,16 @@ final class KeyReplication {
                 .exceptionallyCompose(error -> Futures.cause(error) instanceof TargetException e && e.status() == 404
                         ? remote.probe(link.bucket().versioning()).thenApply(x -> true) // The bucket may be missing.
                         : CompletableFuture.failedFuture(error))
-                .thenRun(() -> current = id.isEmpty() ? Optional.empty() : current);
+                .thenAccept(x -> {});
     }
 
     private CompletableFuture<Void> updateMarks() {
-        Instant now = link.now();
         Set<String> marked = new HashSet<>();
         history.marks().forEach(mark -> marked.add(mark.order()));
-        for (SourceVersion version : history.versions()) {
-            String reason = failures.get(version.order());
-            if (reason != null && !marked.contains(version.order())) {
-                link.log()
-                        .newMark(key, version.order(), ReplicationMark.Kind.WRITTEN, version.outline())
-                        .failed(reason, now)
-                        .addTo(history.change());
-            }
-        }
-        for (ReplicationMark mark : history.marks()) {
-            String reason = failures.get(mark.order());
-            if (reason == null) {
-                history.change().remove(mark.cell());
-            } else {
-                mark.failed(reason, now).addTo(history.change());
-            }
-        }
+        history.versions().stream()
+                .filter(version -> failures.containsKey(version.order()) && !marked.contains(version.order()))
+                .forEach(history::markAsWritten);
+        history.finishMarks(failures);
         return history.save();
     }
 }

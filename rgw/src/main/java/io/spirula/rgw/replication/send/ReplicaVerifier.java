@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -220,34 +219,18 @@ public final class ReplicaVerifier {
         if (head.version().size() != version.size() || !head.version().etag().equals(copy.etag())) {
             return completedFuture("its size or its ETag");
         }
-        if (!CopySearch.hasSameMetadata(version, headers)
-                || !version.headers().entrySet().stream()
-                        .allMatch(header -> CopySearch.isSameValue(header.getValue(), headers.get(header.getKey())))) {
+        if (!CopySearch.hasSameMetadata(version, headers)) {
             return completedFuture("its metadata");
         }
         if (settings.legalHold() && !"ON".equals(headers.get("x-amz-object-lock-legal-hold"))
                 || settings.isRetained(link.now()) && !headers.has("x-amz-object-lock-mode")) {
             return completedFuture("its lock");
         }
-        return tags(key, copy)
+        return remote.tags(key, copy.id())
                 .thenCompose(tags -> !tags.equals(version.tags())
                         ? completedFuture("its tags")
                         : (depth == Depth.DATA ? link.hasSameData(key, version, copy.id()) : completedFuture(true))
                                 .thenApply(same -> same ? "" : "its data"));
-    }
-
-    private CompletableFuture<Map<String, String>> tags(Bytes key, CopyRecord copy) {
-        return remote.send("GET", key, remote.ofVersion(copy.id(), "tagging"), Map.of())
-                .thenApply(reply -> {
-                    Map<String, String> tags = new TreeMap<>();
-                    TargetBucket.xml(reply, "Tagging")
-                            .path("TagSet")
-                            .all("Tag")
-                            .forEach(tag -> tags.put(
-                                    tag.path("Key").text(), tag.path("Value").text()));
-                    return tags;
-                })
-                .exceptionally(TargetException.ifStatus(Map.of(), 501));
     }
 
     private static Optional<Finding> different(Bytes key, SourceVersion version, String part) {

@@ -51,6 +51,7 @@ public final class ReplicationAgent implements AutoCloseable {
     private final TargetTransport transport;
     private final BucketLink.DataKeys keys;
     private final String name;
+    private final UnsettledWrites unsettled;
 
     /** The buckets that have a configuration, or have had one, by their ids. */
     private final Map<String, Watch> watches = new TreeMap<>();
@@ -69,6 +70,7 @@ public final class ReplicationAgent implements AutoCloseable {
         this.transport = transport;
         this.keys = keys;
         name = gateway.uniqueName();
+        unsettled = new UnsettledWrites(this::later);
     }
 
     /** Starts the background tasks. */
@@ -188,12 +190,9 @@ public final class ReplicationAgent implements AutoCloseable {
         }
 
         private BucketReplicator replicator(ReplicationConfiguration rules, ReplicationTarget server) {
+            TargetTransport leased = (to, call) -> unsettled.send(to, call, () -> send(to, call));
             var link = new BucketLink(
-                    gateway,
-                    bucket,
-                    rules,
-                    new TargetBucket(this::send, server, rules.bucket(), gateway.clock()),
-                    keys);
+                    gateway, bucket, rules, new TargetBucket(leased, server, rules.bucket(), gateway.clock()), keys);
             String hash = ReplicationConfiguration.fingerprint(bucket, server);
             return new BucketReplicator(
                     link,

@@ -1,11 +1,8 @@
 package io.spirula.rgw.replication.send;
 
-import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Knows whether a target takes requests, and tells its outages from the failures of single keys. */
@@ -24,14 +21,8 @@ final class TargetAvailability {
     private String problem = "";
     private long pausedUntilNanos;
 
-    /** Whether requests of another gateway, or of an earlier process, may still arrive at the target. */
+    /** Whether requests of another gateway, of an earlier process or from before an outage may still take effect. */
     private boolean mustSettle;
-
-    /** The keys with a write whose outcome is open, and the times from which they may be tried again. */
-    private final Map<Bytes, Long> unsettled = new HashMap<>();
-
-    /** The time until which writes from before the last outage may arrive. */
-    private long settledNanos;
 
     TargetAvailability(BucketLink link, Clock clock) {
         this.link = link;
@@ -46,14 +37,6 @@ final class TargetAvailability {
 
     boolean isUp() {
         return isUp && clock.nanoTime() - pausedUntilNanos >= 0;
-    }
-
-    /** Returns whether no earlier request for a key may still take effect. */
-    boolean isSettled(Bytes key) {
-        if (isUp && clock.nanoTime() - settledNanos >= 0) {
-            unsettled.values().removeIf(untilNanos -> clock.nanoTime() - untilNanos >= 0);
-        }
-        return !unsettled.containsKey(key);
     }
 
     /**
@@ -76,11 +59,10 @@ final class TargetAvailability {
         if (probe.isDone()) {
             probedNanos = clock.nanoTime();
             probe = link.remote().probe(link.bucket().versioning()).whenComplete((x, error) -> {
-                if (error == null && !isUp) {
-                    settledNanos = clock.nanoTime() + SETTLING.toNanos();
-                    pausedUntilNanos = mustSettle ? settledNanos : pausedUntilNanos;
-                    mustSettle = false;
+                if (error == null && mustSettle) {
+                    pausedUntilNanos = clock.nanoTime() + SETTLING.toNanos();
                 }
+                mustSettle = error != null;
                 isUp = error == null;
                 problem = error == null ? "" : BackgroundTasks.reason(error);
             });
@@ -89,15 +71,12 @@ final class TargetAvailability {
     }
 
     /** Succeeds if the target works, so that an error concerns only one key. */
-    CompletableFuture<Void> blame(Bytes key, Throwable error) {
+    CompletableFuture<Void> blame(Throwable error) {
         if (!(error instanceof TargetException refusal)) {
             return CompletableFuture.allOf();
         }
         if (refusal.isOverload()) {
             pausedUntilNanos = Math.max(pausedUntilNanos, clock.nanoTime() + SHORTEST_PAUSE.toNanos());
-        }
-        if (refusal.isInDoubt()) {
-            unsettled.put(key, clock.nanoTime() + SETTLING.toNanos());
         }
         boolean isFresh =
                 probe.isDone() && refusal.status() != 0 && clock.nanoTime() - probedNanos < SHORTEST_PAUSE.toNanos();

@@ -5,7 +5,6 @@ import io.spirula.common.aws.AwsRequestSigner;
 import io.spirula.common.aws.Hmac;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
-import io.spirula.common.env.Futures;
 import io.spirula.common.http.message.Headers;
 import io.spirula.common.stream.ByteSource;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
@@ -152,6 +151,21 @@ public final class TargetBucket {
                 .thenApply(x -> sum.value());
     }
 
+    /** Returns the tags of a version. A server without tagging has none. */
+    CompletableFuture<Map<String, String>> tags(Bytes key, String id) {
+        return send("GET", key, ofVersion(id, "tagging"), Map.of())
+                .thenApply(reply -> {
+                    Map<String, String> tags = new TreeMap<>();
+                    xml(reply, "Tagging")
+                            .path("TagSet")
+                            .all("Tag")
+                            .forEach(tag -> tags.put(
+                                    tag.path("Key").text(), tag.path("Value").text()));
+                    return tags;
+                })
+                .exceptionally(TargetException.ifStatus(Map.of(), 501));
+    }
+
     /** Returns the markers of the page that follows a key. */
     String after(Bytes key) {
         return key.isEmpty() ? "" : (isVersioned ? "&key-marker=" : "&marker=") + UriEncoding.encode(key);
@@ -228,11 +242,7 @@ public final class TargetBucket {
     /** Sends a request with a body, which needs the header Content-MD5, and fails unless it succeeds. */
     CompletableFuture<TargetTransport.Reply> send(
             String method, Bytes key, String query, Map<String, String> headers, ByteSource body, long length) {
-        boolean isRead = method.equals("GET") || method.equals("HEAD");
-        return exchange(method, key, query, headers, body, length, null)
-                .thenApply(TargetBucket::checked)
-                .exceptionallyCompose(error -> CompletableFuture.failedFuture(
-                        !isRead && Futures.cause(error) instanceof TargetException e ? e.ofWrite() : error));
+        return exchange(method, key, query, headers, body, length, null).thenApply(TargetBucket::checked);
     }
 
     private CompletableFuture<TargetTransport.Reply> exchange(

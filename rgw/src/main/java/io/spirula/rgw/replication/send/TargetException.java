@@ -12,30 +12,13 @@ public final class TargetException extends RuntimeException {
     /** The HTTP status; 0 if the failure is not an error response. */
     private final int status;
 
-    /** Whether the failed request is a write that the target may still carry out. */
-    private final boolean isInDoubt;
-
     public TargetException(String message) {
         this(0, message);
     }
 
     TargetException(int status, String message) {
-        this(status, message, false);
-    }
-
-    private TargetException(int status, String message, boolean isInDoubt) {
         super(message, null, false, false);
         this.status = status;
-        this.isInDoubt = isInDoubt;
-    }
-
-    /** Returns this error as that of a write. Without an answer, or with that of a proxy, its outcome is open. */
-    TargetException ofWrite() {
-        return new TargetException(status, String.valueOf(getMessage()), status == 0 || status == 502 || status == 504);
-    }
-
-    boolean isInDoubt() {
-        return isInDoubt;
     }
 
     int status() {

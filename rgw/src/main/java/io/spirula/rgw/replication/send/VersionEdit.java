@@ -12,15 +12,15 @@ import java.util.concurrent.CompletableFuture;
 
 /** Brings the tags and the locks of a copy up to date. */
 record VersionEdit(BucketLink link, Bytes key, ObjectVersion version, CopyRecord copy) {
-    /** The settings of an adopted copy that may have tags which its version no longer has. */
-    static final CopyRecord.Settings UNKNOWN = new CopyRecord.Settings("unknown", "", "", false);
+    /** Stands in a record for tags that may differ from any that the version has. */
+    static final String UNKNOWN_TAGS = "unknown";
 
     /** Returns the settings to record during an edit, with which a later attempt sends the changed parts again. */
     static CopyRecord.Settings during(CopyRecord.Settings has, CopyRecord.Settings wanted) {
         boolean mayChange = !has.tags().equals(wanted.tags()) || has.legalHold() != wanted.legalHold();
         return mayChange
                 ? new CopyRecord.Settings(
-                        UNKNOWN.tags(), has.mode(), has.retainUntil(), has.legalHold() || wanted.legalHold())
+                        UNKNOWN_TAGS, has.mode(), has.retainUntil(), has.legalHold() || wanted.legalHold())
                 : has;
     }
 
@@ -47,7 +47,7 @@ record VersionEdit(BucketLink link, Bytes key, ObjectVersion version, CopyRecord
                             .end("Retention"));
         }
         if (has.legalHold() != wanted.legalHold()
-                || has.legalHold() && has.tags().equals(UNKNOWN.tags())) {
+                || has.legalHold() && has.tags().equals(UNKNOWN_TAGS)) {
             documents.put("legal-hold", legalHold(wanted.legalHold()));
         }
         return AsyncLoop.each(documents.entrySet(), document -> {

@@ -1,7 +1,6 @@
 package io.spirula.rgw.replication.send;
 
 import static java.util.Objects.requireNonNull;
-import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
@@ -199,16 +198,23 @@ final class VersionUpload {
     }
 
     private CompletableFuture<TargetTransport.Reply> send(String query, Map<String, String> headers, Range range) {
-        // An imported version has its source's ETag, which need not be an MD5.
-        CompletableFuture<Bytes> md5 = range.md5.matches("[0-9a-f]{32}") && !version.isImported()
-                ? completedFuture(Bytes.ofHex(range.md5))
-                : link.md5(key, version, range.from, range.length);
-        return md5.thenCompose(sum -> link.read(key, version, range.from, range.length)
-                .thenCompose(data -> {
+        Function<Bytes, CompletableFuture<TargetTransport.Reply>> write =
+                md5 -> link.read(key, version, range.from, range.length).thenCompose(data -> {
                     Map<String, String> all = new TreeMap<>(headers);
-                    all.put("content-md5", Base64.getEncoder().encodeToString(sum.toArray()));
+                    all.put("content-md5", Base64.getEncoder().encodeToString(md5.toArray()));
                     return remote.send("PUT", key, query, all, data, range.length);
-                }));
+                });
+        // An imported version has its source's ETag, which need not be an MD5. A copy of the version inherits it.
+        if (!range.md5.matches("[0-9a-f]{32}") || version.isImported()) {
+            return link.md5(key, version, range.from, range.length).thenCompose(write);
+        }
+        Bytes presumed = Bytes.ofHex(range.md5);
+        return write.apply(presumed)
+                .exceptionallyCompose(error -> Futures.cause(error) instanceof TargetException e && e.status() == 400
+                        ? link.md5(key, version, range.from, range.length)
+                                .thenCompose(md5 ->
+                                        md5.equals(presumed) ? CompletableFuture.failedFuture(error) : write.apply(md5))
+                        : CompletableFuture.failedFuture(error));
     }
 
     private List<Range> ranges(List<UploadedPart> parts) {
