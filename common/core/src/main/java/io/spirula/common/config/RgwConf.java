@@ -1,5 +1,6 @@
 package io.spirula.common.config;
 
+import static io.spirula.common.config.Option.SupportLevel.LIVE;
 import static io.spirula.common.config.Option.SupportLevel.AT_START;
 import static io.spirula.common.config.Option.SupportLevel.LOCAL;
 import static io.spirula.common.config.OptionType.INT;
@@ -254,6 +255,7 @@ public final class RgwConf {
     public static final Setting<Duration> RGW_REPLICATION_WARN_AGE = ALL.seconds("rgw_replication_warn_age", SECS, 900)
             .services("rgw")
             .flags("runtime")
+            .effect(LIVE)
             .about("seconds for which the replication to a target may be stopped, failing or behind; 0 for no warning");
     public static final Setting<Long> RGW_SYNC_MAX_BYTES_PER_SEC = ALL.integer("rgw_sync_max_bytes_per_sec", INT, 0)
             .min("0")
