@@ -1,7 +1,7 @@
 package io.spirula.common.config;
 
-import static io.spirula.common.config.Option.SupportLevel.LIVE;
 import static io.spirula.common.config.Option.SupportLevel.AT_START;
+import static io.spirula.common.config.Option.SupportLevel.LIVE;
 import static io.spirula.common.config.Option.SupportLevel.LOCAL;
 import static io.spirula.common.config.OptionType.INT;
 import static io.spirula.common.config.OptionType.SECS;

@@ -51,6 +51,8 @@ class ServiceModelTest {
             Map.entry("CopyObject AnnotationDirective", "No object has annotations."),
             Map.entry("ListParts SSECustomer.*", "The checksums of parts are not encrypted."),
             Map.entry("PutBucketLogging TargetGrants", "Logs stay private, as on upstream Ceph."),
+            Map.entry("PutBucketReplication Metrics", "Every replicated bucket has metrics."),
+            Map.entry("PutBucketReplication ReplicaModifications", "No version here is a replica."),
             Map.entry(".* SkipDestinationValidation", "No test event is sent."),
             Map.entry("PutObjectLockConfiguration Token", "Locks can be enabled without a token."));
 
