@@ -5,5 +5,6 @@
   <artifactId>trino</artifactId>
   <dependencies>
     <dependency><groupId>io.trino</groupId><artifactId>trino-filesystem-s3</artifactId><version>483</version></dependency>
+    <dependency><groupId>commons-logging</groupId><artifactId>commons-logging</artifactId><version>1.2</version></dependency>
   </dependencies>
 </project>

@@ -108,7 +108,7 @@ class DataPlatformsGuideTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"iceberg, 13", "s3a, 200", "spark, 1", "trino, 4"})
+    @CsvSource({"iceberg, 13", "s3a, 214", "spark, 1", "trino, 4"})
     void onlyTheKnownTestsOfAClientFail(String module, int passing) throws Exception {
         Path directory = Files.createDirectory(temp.resolve(module));
         Files.writeString(directory.resolve("iceberg"), block("Iceberg", "properties", 0));

@@ -81,7 +81,8 @@ enum Catalog {
         String role = Guide.settings("role").get("RoleArn");
         Tag tag = Tag.builder().key("catalog:table").value(table).build();
         switch (this) {
-            case POLARIS_WRITER, POLARIS_READER -> request.roleArn(role).tags(tag).transitiveTagKeys(List.of(tag.key()));
+            case POLARIS_WRITER, POLARIS_READER ->
+                request.roleArn(role).tags(tag).transitiveTagKeys(List.of(tag.key()));
             case LAKEKEEPER -> request.tags(tag).durationSeconds(86_400);
             case UNITY_CATALOG, NESSIE -> request.roleArn(role);
         }

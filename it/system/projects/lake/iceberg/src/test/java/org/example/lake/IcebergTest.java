@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -79,14 +80,16 @@ class IcebergTest {
     }
 
     private static void assertHolds(FileIO io, String path, int size) throws IOException {
+        assertThat(io.newInputFile(path).getLength()).isEqualTo(size);
+        if (size == 0) {
+            return; // S3FileIO always asks for a range, and an empty object has none.
+        }
         byte[] expected = Guide.data(size);
         try (InputStream in = io.newInputFile(path).newStream()) {
             assertThat(Arrays.mismatch(in.readAllBytes(), expected)).isEqualTo(-1);
-            if (size > 0) {
-                byte[] footer = new byte[8];
-                ((RangeReadable) in).readTail(footer);
-                assertThat(footer).isEqualTo(Arrays.copyOfRange(expected, size - footer.length, size));
-            }
+            byte[] footer = new byte[8];
+            ((RangeReadable) in).readTail(footer);
+            assertThat(footer).isEqualTo(Arrays.copyOfRange(expected, size - footer.length, size));
         }
     }
 
@@ -116,7 +119,11 @@ class IcebergTest {
                 String path = location + "/data/day=2027-01-01 00%3A00/" + size + ".parquet";
                 write(io, path, size);
                 table.newAppend()
-                        .appendFile(DataFiles.builder(spec).withPath(path).withFileSizeInBytes(size).withRecordCount(1).build())
+                        .appendFile(DataFiles.builder(spec)
+                                .withPath(path)
+                                .withFileSizeInBytes(size)
+                                .withRecordCount(1)
+                                .build())
                         .commit();
             }
             Table seen = new BaseTable(new StaticTableOperations(operations.pointer, reader), "orders");
@@ -132,6 +139,11 @@ class IcebergTest {
             assertDenied(() -> assertHolds(io, location + "2/file", 10));
             assertDenied(() -> write(io, location + "2/file", 20));
             assertDenied(() -> io.listPrefix(location + "2/").iterator().hasNext());
+
+            // Without its slash, the prefix would show the other table: Lakekeeper's issue 1795.
+            if (catalog == Catalog.POLARIS_WRITER || catalog == Catalog.LAKEKEEPER) {
+                assertDenied(() -> io.listPrefix(location).iterator().hasNext());
+            }
 
             assertThat(io.listPrefix(location + "/")).isNotEmpty();
             CatalogUtil.dropTableData(io, operations.current());
@@ -159,7 +171,9 @@ class IcebergTest {
         settings.put("s3.sse.type", type);
         try (S3FileIO io = open(settings)) {
             roundTrip(io);
-            assertThat(io.client().headObject(head -> head.bucket(Guide.BUCKET).key(prefix + "/" + IN_PARTS)).serverSideEncryptionAsString())
+            assertThat(io.client()
+                            .headObject(head -> head.bucket(Guide.BUCKET).key(prefix + "/" + IN_PARTS))
+                            .serverSideEncryptionAsString())
                     .isEqualTo(type.equals("kms") ? "aws:kms" : "AES256");
         }
     }
@@ -179,21 +193,26 @@ class IcebergTest {
     @EnumSource(names = {"POLARIS_WRITER", "NESSIE"})
     void someWritersCannotAbortTheirUploads(Catalog catalog) {
         try (S3FileIO io = open(catalog.vend(prefix))) {
-            var upload = io.client().createMultipartUpload(start -> start.bucket(Guide.BUCKET).key(prefix + "/left"));
+            var upload = io.client()
+                    .createMultipartUpload(start -> start.bucket(Guide.BUCKET).key(prefix + "/left"));
             assertThat(upload.abortDate()).as("the guide's rule applies").isNotNull();
             assertDenied(() -> io.client()
-                    .abortMultipartUpload(abort -> abort.bucket(Guide.BUCKET).key(upload.key()).uploadId(upload.uploadId())));
+                    .abortMultipartUpload(abort ->
+                            abort.bucket(Guide.BUCKET).key(upload.key()).uploadId(upload.uploadId())));
         }
     }
 
     @Test
-    void aThousandFilesAreDeletedAtOnceUnderNessiesWildcards() {
+    void aThousandFilesAreDeletedAtOnceUnderNessiesWildcards() throws IOException {
         Map<String, String> settings = Catalog.NESSIE.vend(prefix);
         settings.put("s3.delete.batch-size", "1000");
+        List<String> files = IntStream.range(0, 1000)
+                .mapToObj(i -> "s3://%s/0101/0110/1001/10110010/%s/%d.parquet".formatted(Guide.BUCKET, prefix, i))
+                .toList();
         try (S3FileIO io = open(settings)) {
-            io.deleteFiles(IntStream.range(0, 1000)
-                    .mapToObj(i -> "s3://%s/0101/0110/1001/10110010/%s/%d.parquet".formatted(Guide.BUCKET, prefix, i))
-                    .toList());
+            write(io, files.getLast(), 10);
+            io.deleteFiles(files);
+            assertThat(io.newInputFile(files.getLast()).exists()).isFalse();
         }
     }
 }

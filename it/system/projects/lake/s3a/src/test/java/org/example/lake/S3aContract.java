@@ -7,10 +7,10 @@ import org.apache.hadoop.fs.contract.AbstractBondedFSContract;
 /** The behavior that Hadoop expects of S3A on any store, with the guide's settings. */
 final class S3aContract extends AbstractBondedFSContract {
     private static final String TRUE = """
-            is-blobstore is-case-sensitive create-visibility-delayed rename-remove-dest-if-empty-dir rejects-seek-past-eof
-            supports-getfilestatus supports-seek supports-seek-on-closed-file supports-strict-exceptions supports-unbuffer
-            supports-multipartuploader supports-positioned-readable supports-available-on-closed-file
-            test.root-tests-enabled""";
+            is-blobstore is-case-sensitive create-visibility-delayed rejects-seek-past-eof vector-io-early-eof-check
+            rename-creates-dest-dirs rename-remove-dest-if-empty-dir supports-getfilestatus supports-seek
+            supports-seek-on-closed-file supports-strict-exceptions supports-unbuffer supports-multipartuploader
+            supports-positioned-readable supports-available-on-closed-file test.root-tests-enabled""";
 
     S3aContract(Configuration configuration) {
         super(configuration);

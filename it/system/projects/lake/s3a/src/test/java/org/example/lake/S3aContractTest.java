@@ -24,6 +24,11 @@ class S3aContractTest {
     @Nested
     class BulkDelete extends AbstractContractBulkDeleteTest {
         @Override
+        protected int getExpectedPageSize() {
+            return 250;
+        }
+
+        @Override
         protected AbstractFSContract createContract(Configuration configuration) {
             return new S3aContract(configuration);
         }
@@ -115,6 +120,11 @@ class S3aContractTest {
 
     @Nested
     class Open extends AbstractContractOpenTest {
+        @Override
+        protected boolean areZeroByteFilesEncrypted() {
+            return true; // S3A reports every file as encrypted.
+        }
+
         @Override
         protected AbstractFSContract createContract(Configuration configuration) {
             return new S3aContract(configuration);

@@ -22,8 +22,13 @@ class SparkTest {
                 .config("spark.driver.host", "127.0.0.1");
         Guide.settings("spark").forEach(builder::config);
         try (SparkSession spark = builder.getOrCreate()) {
-            spark.range(0, 30_000, 1, 2).selectExpr("id", "id % 3 AS day").write().partitionBy("day").parquet(TABLE);
-            S3AFileSystem s3a = (S3AFileSystem) new Path(TABLE).getFileSystem(spark.sparkContext().hadoopConfiguration());
+            spark.range(0, 30_000, 1, 2)
+                    .selectExpr("id", "id % 3 AS day")
+                    .write()
+                    .partitionBy("day")
+                    .parquet(TABLE);
+            S3AFileSystem s3a = (S3AFileSystem)
+                    new Path(TABLE).getFileSystem(spark.sparkContext().hadoopConfiguration());
             SuccessData success = SuccessData.load(s3a, new Path(TABLE, "_SUCCESS"));
             assertThat(success.getCommitter()).isEqualTo("magic");
             assertThat(success.getFilenames()).hasSize(6);

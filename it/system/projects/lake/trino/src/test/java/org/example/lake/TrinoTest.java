@@ -65,9 +65,16 @@ class TrinoTest {
         }
         assertHolds(files.newInputFile(file).newStream(), IN_PARTS);
         try (TrinoInput in = files.newInputFile(file).newInput()) {
-            assertThat(in.readTail(8).getBytes()).isEqualTo(Arrays.copyOfRange(IN_PARTS, IN_PARTS.length - 8, IN_PARTS.length));
+            assertThat(in.readTail(8).getBytes())
+                    .isEqualTo(Arrays.copyOfRange(IN_PARTS, IN_PARTS.length - 8, IN_PARTS.length));
         }
-        assertHolds(files.preSignedUri(file, Duration.valueOf("10m")).orElseThrow().uri().toURL().openStream(), IN_PARTS);
+        assertHolds(
+                files.preSignedUri(file, Duration.valueOf("10m"))
+                        .orElseThrow()
+                        .uri()
+                        .toURL()
+                        .openStream(),
+                IN_PARTS);
     }
 
     @Test
@@ -91,7 +98,9 @@ class TrinoTest {
 
     @Test
     void oddPathsAreListedAndDeleted() throws IOException {
-        List<Location> written = List.of("a=1 2/b+c", "a=%3A/ü&<", "a=3//d").stream().map(directory::appendPath).toList();
+        List<Location> written = List.of("a=1 2/b+c", "a=%3A/ü&<", "a=3//d").stream()
+                .map(directory::appendPath)
+                .toList();
         for (Location path : written) {
             files.newOutputFile(path).createOrOverwrite(Guide.data(1));
         }
