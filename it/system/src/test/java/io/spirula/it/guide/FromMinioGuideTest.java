@@ -105,7 +105,7 @@ class FromMinioGuideTest {
                 .doesNotContain("warnings");
         follow(moving, "Hidden keys");
         assertThat(run("MC_HOST_anna=http://anna:annas-secret@127.0.0.1:9100 mc mb anna/own 2>&1 || true"))
-                .contains("Access Denied");
+                .contains("Access denied");
         assertThat(run("""
                 mc mb new/later
                 mc cp --attr x-amz-acl=public-read small new/later/public
