@@ -29,7 +29,10 @@ record AccessKeyEditor(GatewayStorageLayer gateway, AdminParameters parameters) 
                 || parameters.isOn("gen-secret");
     }
 
-    /** Returns the user with the key that the parameters describe. Replaces one with the same access key. */
+    /**
+     * Returns the user with the key that the parameters describe. A key with the same access key is replaced, and stays
+     * with its subuser unless the parameters name another, so that a new secret lifts no limits.
+     */
     User add(User user) {
         String subuser = parameters.subuser();
         String secret = parameters.text("secret-key");
@@ -44,7 +47,9 @@ record AccessKeyEditor(GatewayStorageLayer gateway, AdminParameters parameters) 
             return user.withSetting(UserSettingNames.SWIFT_KEY + subuser, secret);
         }
         String access = accessKey().isEmpty() ? random(ACCESS_KEY_CHARACTERS).toUpperCase(Locale.ROOT) : accessKey();
-        return user.withKey(new AccessKey(access, secret, subuser, parameters.isOn("active", true)));
+        AccessKey old = user.key(access);
+        String holder = subuser.isEmpty() && old != null ? old.subuser() : subuser;
+        return user.withKey(new AccessKey(access, secret, holder, parameters.isOn("active", true)));
     }
 
     /** Returns the user without the key that the parameters name. */

@@ -62,7 +62,7 @@ record BucketRules(RequestContext call) {
             Action needed = action == Action.GET_OBJECT_ACL ? Action.GET_BUCKET_POLICY : Action.PUT_BUCKET_POLICY;
             return mayOnBucket(needed, conditions.get()) ? null : denial(needed, conditions);
         }
-        if (action == Action.LIST_BUCKET_VERSIONS && mayOnBucket(Action.LIST_BUCKET, conditions.get())) {
+        if (action == Action.LIST_BUCKET_VERSIONS && bothFollowMinio() && mayOnBucket(Action.LIST_BUCKET, conditions.get())) {
             return null;
         }
         if (action == Action.PUT_OBJECT_RETENTION
@@ -85,8 +85,8 @@ record BucketRules(RequestContext call) {
         return Arn.ofBucket(call.bucket().tenant(), call.bucket().name());
     }
 
-    /** MinIO asks only for the main actions of an upload or a copy, and not for those on their tags. */
-    private boolean skipsImpliedActions() {
+    /** MinIO's rules may allow more than those of S3 only if both the sender and the bucket follow them. */
+    private boolean bothFollowMinio() {
         return followsMinio() && AccessRules.of(call.bucket()) == AccessRules.MINIO;
     }
 
@@ -116,7 +116,8 @@ record BucketRules(RequestContext call) {
 
     @Nullable
     S3Exception notDenied(Action action) {
-        return skipsImpliedActions() ? null : notDenied(action, this::conditions);
+        // MinIO asks for no action on the tags of an upload or a copy. An ACL is judged only where it takes effect.
+        return bothFollowMinio() && action != Action.PUT_OBJECT_ACL ? null : notDenied(action, this::conditions);
     }
 
     private @Nullable S3Exception notDenied(Action action, Supplier<ConditionContext> conditions) {
@@ -137,7 +138,7 @@ record BucketRules(RequestContext call) {
 
     @Nullable
     S3Exception copiedTags(Map<String, String> tags) {
-        if (skipsImpliedActions()) {
+        if (bothFollowMinio()) {
             return null;
         }
         Supplier<ConditionContext> conditions = () -> ConditionContextBuilder.ofCopy(call, tags);

@@ -136,6 +136,42 @@ class IamImportCommandTest {
                 .contains("would lift");
     }
 
+    @ParameterizedTest
+    @CsvSource({"key create", "user modify"})
+    void aServiceAccountKeepsItsLimitsWithANewSecret(String command) throws IOException {
+        serviceAccount("bert", "'sessionPolicy':" + policy("Allow", "s3:GetObject", "*"));
+        files.computeIfPresent("svcaccts", (_, text) -> text.replace("svc-secret", "leaked"));
+        run("");
+        assertThat(gateway.admin(command + " --uid=bert --access-key=svc --secret=svc-secret"))
+                .endsWith("= 0");
+        assertThat(List.of(send("svc", "GET /bkt/key"), send("svc", "DELETE /bkt/key")))
+                .containsExactly(200, 403);
+    }
+
+    @Test
+    void aBucketWithTheRulesOfS3DecidesWhoListsItsVersions() throws IOException {
+        files.put("user_mappings", "");
+        run("");
+        gateway.ok("PUT", "/annas", "");
+        String open = policy("Allow", "s3:ListBucket", "annas").replace("'Effect'", "'Principal':'*','Effect'");
+        gateway.ok("PUT", "/annas?policy", open.replace('\'', '"'));
+        assertThat(List.of(send("bert", "GET /annas"), send("bert", "GET /annas?versions")))
+                .containsExactly(200, 403);
+    }
+
+    @Test
+    void aDenyOfAclsHoldsInABucketWithOwnershipControls() throws IOException {
+        run("");
+        Map<String, String> withAcls = Map.of("x-amz-object-ownership", "ObjectWriter");
+        gateway.send(signer("root", "s3"), "PUT", "/acls", "", withAcls);
+        String deny = policy("Deny", "s3:PutObjectAcl", "*").replace('\'', '"');
+        call("root", "iam", "Action=PutUserPolicy&UserName=bert&PolicyName=p&PolicyDocument=" + deny);
+        assertThat(List.of("private", "public-read"))
+                .map(acl -> gateway.send(signer("bert", "s3"), "PUT", "/acls/key", "", Map.of("x-amz-acl", acl))
+                        .status())
+                .containsExactly(200, 403);
+    }
+
     @Test
     void aDenyThatIsWrittenLaterIncludesVersions() throws IOException {
         run("");
