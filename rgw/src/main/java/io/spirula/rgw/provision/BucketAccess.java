@@ -6,6 +6,8 @@ import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.iam.IamEntityRegistry;
 import io.spirula.rgw.iam.PrincipalBinder;
 import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.minio.MinioPolicy;
+import io.spirula.rgw.operation.AccessRules;
 import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.policy.PolicyDocument;
 import io.spirula.rgw.policy.PrincipalBindings;
@@ -36,7 +38,13 @@ record BucketAccess(@Nullable String policy, @Nullable AnonymousAccess anonymous
             return CompletableFuture.completedFuture(report.change(bucket, BucketPolicy.without(bucket), description));
         }
         boolean isSame = stored != null && PolicyJson.isSame(stored, text);
-        PolicyDocument wanted = isSame ? BucketPolicy.meaning(text, bucket) : parse(text, bucket.name());
+        boolean followsMinio = AccessRules.of(bucket) == AccessRules.MINIO;
+        PolicyDocument wanted =
+                isSame || followsMinio ? BucketPolicy.meaning(text, bucket) : parse(text, bucket.name());
+        if (followsMinio && policy != null) {
+            report.note("by MinIO's access rules, the principal * means only anonymous clients, also in a Deny");
+            MinioPolicy.ofBucket(policy).losses().forEach(report::note);
+        }
         if (anonymous == AnonymousAccess.NONE && wanted.isPublic()) {
             throw S3Error.MALFORMED_POLICY.exception("another statement of the bucket's policy allows public access");
         }

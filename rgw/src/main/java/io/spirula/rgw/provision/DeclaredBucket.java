@@ -7,6 +7,7 @@ import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.operation.AccessRules;
 import io.spirula.rgw.operation.DefaultOwnership;
 import io.spirula.rgw.s3.bucket.CreateBucket;
 import java.time.Instant;
@@ -78,10 +79,17 @@ record DeclaredBucket(
                 throw origin.mistake(
                         "the bucket " + name + " needs an owner, and the default tenant has no user " + owner);
             }
+            // A declared policy is written for Amazon S3, and MinIO's rules would weaken its Deny.
+            AccessRules rules = declaresPolicy() ? AccessRules.S3 : AccessRules.of(user);
             return ownership
                     .orElse(DefaultOwnership.UPLOADER)
-                    .storedIn(gateway.replication().locate(empty, ""));
+                    .storedIn(gateway.replication().locate(rules.storedIn(empty), ""));
         });
+    }
+
+    private boolean declaresPolicy() {
+        return settings.stream()
+                .anyMatch(setting -> setting.edit() instanceof BucketAccess access && access.policy() != null);
     }
 
     private CompletableFuture<Bucket> withSettings(Bucket bucket, PlanContext context, PlanReport report) {

@@ -77,6 +77,7 @@ public record DeclaredUser(Origin origin, String id, List<Key> keys, List<Attach
                             .newUser(id, id)
                             .withSetting(UserSettingNames.INCARNATION, gateway.uniqueName());
             User edited = withKeys(withSettings(before, report), report);
+            noteOtherCapabilities(before, report);
             if (before.suspended()
                     && !withSettings(before.withSuspended(false), new PlanReport(""))
                             .suspended()) {
@@ -100,6 +101,13 @@ public record DeclaredUser(Origin origin, String id, List<Key> keys, List<Attach
                     report.change(before, setting.origin.check(() -> setting.edit.apply(before)), setting.description);
         }
         return changed;
+    }
+
+    private void noteOtherCapabilities(User user, PlanReport report) {
+        User declared = withSettings(new User(id, id), new PlanReport(""));
+        user.settingsUnder(UserSettingNames.CAPABILITY).keySet().stream()
+                .filter(type -> !declared.settings().containsKey(UserSettingNames.CAPABILITY + type))
+                .forEach(type -> report.note("the capability " + type + " is not declared, and stays"));
     }
 
     private User withKeys(User user, PlanReport report) {

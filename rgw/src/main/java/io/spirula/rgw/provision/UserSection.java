@@ -4,6 +4,7 @@ import io.spirula.common.config.ConfigException;
 import io.spirula.rgw.admin.UserCaps;
 import io.spirula.rgw.gateway.Quota;
 import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.gateway.UserSettingNames;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -77,7 +78,10 @@ record UserSection(SecretSource secrets) {
             throw node.origin().mistake("a capability has a type such as usage, and the value read, write or '*'");
         }
         String cap = node.name() + "=" + node.text();
-        return setting(node, "add the capability " + cap, user -> UserCaps.change(user, cap, true));
+        return setting(
+                node,
+                "set the capability " + cap,
+                user -> UserCaps.change(user.withSetting(UserSettingNames.CAPABILITY + node.name(), null), cap, true));
     }
 
     private DeclaredUser.Key key(YamlNode key) {

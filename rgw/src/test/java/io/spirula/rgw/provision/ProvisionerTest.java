@@ -168,6 +168,7 @@ class ProvisionerTest {
                         "user reader: note: the key reader is not declared, and stays valid",
                         "user reader: note: the policy arn:aws:iam:::policy/read-photos is not declared, and stays attached",
                         "user app: note: the key app is not declared, and stays valid",
+                        "user app: note: the capability usage is not declared, and stays",
                         "bucket photos: note: the lifecycle rule 'tmp' is not declared, and stays",
                         "bucket photos: note: the CORS rule 'web' is not declared, and stays",
                         "bucket site: note: the policy is not declared, and stays public");
@@ -187,6 +188,57 @@ class ProvisionerTest {
         apply(FILE.replace("Days: 7", "Days: 9"));
 
         assertThat(read("/photos?lifecycle")).contains("<ID>own<", "<Days>9<").doesNotContain("<Days>7<");
+    }
+
+    @Test
+    void aCapabilityShrinksToItsDeclaredValue() {
+        apply("users: {app: {caps: {users: '*'}}}");
+
+        assertThat(apply("users: {app: {caps: {users: read}}}"))
+                .containsExactly("user app: set the capability users=read");
+        assertThat(user("app").settings()).containsEntry(UserSettingNames.CAPABILITY + "users", "read");
+    }
+
+    @Test
+    void aNewBucketFollowsTheAccessRulesOfItsOwnerUnlessItHasAPolicy() {
+        edit(User.FIRST, root -> root.withSetting(UserSettingNames.MINIO_NAME, User.FIRST));
+        apply(FILE);
+        apply("""
+                buckets:
+                  plain: {}
+                  closed:
+                    policy: {Statement: {Effect: Deny, Principal: "*", Action: "s3:*", Resource: "arn:aws:s3:::closed/*"}}
+                users: {app: {policies: [readwrite]}}""");
+
+        assertThat(s3.sendAs("app", "PUT", "/plain/a", "", "x-amz-acl", "public-read")
+                        .status())
+                .isEqualTo(200);
+        assertThat(read("/plain/a?acl")).contains("FULL_CONTROL").doesNotContain("AllUsers");
+        assertThat(status("app", "PUT", "/closed/a")).isEqualTo(403);
+    }
+
+    @Test
+    void thePolicyOfABucketFromMinioIsReadByItsRules() {
+        edit(User.FIRST, root -> root.withSetting(UserSettingNames.MINIO_NAME, User.FIRST));
+        put("/old", "");
+        put("/old?policy", """
+                {"ID": "x", "Statement": [{"Effect": "Allow", "Principal": "*", "Resource": "arn:aws:s3:::old",
+                "Action": ["s3:ListenBucketNotification", "s3:ListBucket"]}]}""");
+
+        assertThat(apply("buckets: {old: {anonymous: read}}"))
+                .containsExactly("bucket old: set the anonymous access to read");
+        assertThat(apply("""
+                        buckets:
+                          old:
+                            policy:
+                              Statement:
+                                Effect: Deny
+                                Principal: "*"
+                                Action: s3:PutObject
+                                Resource: arn:aws:s3:::old/*
+                                Condition: {StringEquals: {s3:x-amz-acl: public-read}}"""))
+                .anyMatch(line -> line.contains("note: by MinIO's access rules, the principal * means only anonymous"))
+                .anyMatch(line -> line.contains("note: the condition StringEquals on s3:x-amz-acl is not supported"));
     }
 
     @Test
