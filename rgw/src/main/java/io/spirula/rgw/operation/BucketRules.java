@@ -62,7 +62,9 @@ record BucketRules(RequestContext call) {
             Action needed = action == Action.GET_OBJECT_ACL ? Action.GET_BUCKET_POLICY : Action.PUT_BUCKET_POLICY;
             return mayOnBucket(needed, conditions.get()) ? null : denial(needed, conditions);
         }
-        if (action == Action.LIST_BUCKET_VERSIONS && bothFollowMinio() && mayOnBucket(Action.LIST_BUCKET, conditions.get())) {
+        if (action == Action.LIST_BUCKET_VERSIONS
+                && bothFollowMinio()
+                && mayOnBucket(Action.LIST_BUCKET, conditions.get())) {
             return null;
         }
         if (action == Action.PUT_OBJECT_RETENTION
