@@ -61,7 +61,8 @@ public record ReplicationMark(
 
     /** Returns the number of bytes that the target probably needs. */
     public long bytes() {
-        return kind == Kind.WRITTEN || kind == Kind.CHECK ? version.size() : 0;
+        // A check that has failed leaves a mark for each missing version.
+        return kind == Kind.WRITTEN || kind == Kind.CHECK && failure == null ? version.size() : 0;
     }
 
     /** Returns whether the change is to be sent now. Failures from before {@code resync} cause no pause. */

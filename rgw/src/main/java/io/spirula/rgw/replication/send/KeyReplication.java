@@ -11,6 +11,7 @@ import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.message.VersionReplacedException;
 import io.spirula.rgw.replication.CopyRecord;
+import io.spirula.rgw.replication.MarkThinning;
 import io.spirula.rgw.replication.ReplicationMark;
 import io.spirula.rgw.replication.ReplicationRule;
 import io.spirula.rgw.replication.VersionOutline;
@@ -93,22 +94,23 @@ final class KeyReplication {
                         KeyHistory.TooLong.class,
                         () -> link.gateway()
                                 .queues("replicate a key with many versions")
-                                .add(Bytes.EMPTY, () -> within.apply(LONGEST_HISTORY))))
+                                .add(
+                                        Bytes.EMPTY,
+                                        () -> MarkThinning.run(link.log(), key)
+                                                .thenCompose(x -> within.apply(LONGEST_HISTORY)))))
                 .exceptionallyCompose(FutureFailures.on(
                         KeyHistory.TooLong.class, () -> failAll(link, key, new KeyHistory.TooLong(LONGEST_HISTORY))))
                 .exceptionallyCompose(FutureFailures.on(VersionReplacedException.class, CompletableFuture::allOf));
     }
 
-    /** Notes a failure in the first mark of a key whose history cannot be read. */
+    /** Notes a failure in all marks of a key whose history cannot be read. */
     private static CompletableFuture<Void> failAll(BucketLink link, Bytes key, RuntimeException error) {
-        return link.log()
-                .marksOf(key, 1)
-                .thenCompose(marks -> AsyncLoop.each(
-                        marks.stream().limit(1).toList(),
-                        mark -> link.log()
-                                .table()
-                                .commit(mark.failed(BackgroundTasks.reason(error), link.now())
-                                        .addTo(new RowCompareAndSet(key)))));
+        return link.log().eachPageOf(key, marks -> {
+            RowCompareAndSet change = new RowCompareAndSet(key);
+            marks.forEach(mark ->
+                    mark.failed(BackgroundTasks.reason(error), link.now()).addTo(change));
+            return marks.isEmpty() ? completedFuture(false) : link.log().table().commit(change);
+        });
     }
 
     private CompletableFuture<Void> run() {
