@@ -21,6 +21,7 @@ import io.spirula.rgw.policy.OperationMask;
 import io.spirula.rgw.replica.BucketReplica;
 import io.spirula.rgw.replica.ReplicatedVersionState;
 import io.spirula.rgw.replica.VersionTransfer;
+import io.spirula.rgw.replication.ReplicationConfiguration;
 import io.spirula.rgw.rotation.KeyZone;
 import io.spirula.rgw.scrub.StoredDataReader;
 import io.spirula.rgw.store.StoreException;
@@ -290,7 +291,13 @@ final class SyncRpcServer {
     private CompletableFuture<@Nullable Bucket> find(ZoneRpc.BucketName name) {
         return zones.buckets()
                 .find(name.tenant(), name.name())
-                .thenApply(bucket -> bucket != null && bucket.id().equals(name.id()) ? RealmView.brief(bucket) : null);
+                .thenApply(bucket -> bucket != null && bucket.id().equals(name.id()) ? brief(bucket) : null);
+    }
+
+    /** Keeps the bucket's replication rules, too, because the changes from other zones need marks for the target. */
+    private static Bucket brief(Bucket bucket) {
+        String name = ReplicationConfiguration.DOCUMENT;
+        return RealmView.brief(bucket).withDocument(name, bucket.document(name));
     }
 
     /** Returns a bucket. Fetches its metadata from the master zone if it is not known here yet. */

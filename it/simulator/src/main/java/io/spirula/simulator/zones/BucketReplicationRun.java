@@ -165,6 +165,11 @@ public final class BucketReplicationRun {
             realm.untilCaughtUp();
         }
         simulation.runFor(Duration.ofSeconds(1));
+        // An imported version counts as a new one if the target's clock has given it a time in the future.
+        Instant now = realm.operator.now();
+        ledgers.values()
+                .forEach(ledger ->
+                        ledger.existing.removeIf(version -> version.modified().isAfter(now)));
         clients.beforeRemoval = ledger -> ledger.mayKeepRemoved |= !replicatesRemovals(ledger);
         setRules(plan.rules());
         source.master.pageEntries = random.nextBoolean() ? Integer.MAX_VALUE : random.nextInt(3, 20);
@@ -453,13 +458,15 @@ public final class BucketReplicationRun {
         if (!faults.contains("no rules")) { // Without rules, a deletion leaves no mark.
             source.checkRecords(ledgers, rules);
         }
-        // An upload whose id has not reached a record stays empty. Without rules, nothing is sent, not even an abort.
+        // An upload whose id has not reached a record stays empty. Lost records leave any upload behind.
         for (XmlElement upload : XmlElement.parse(
                         realm.await(target.client().send("GET", "?uploads")).body(), "ListMultipartUploadsResult")
                 .all("Upload")) {
             requireNonNull(ledgers.get(upload.required("Key")))
                     .require(
-                            faults.contains("no rules") || !target.usedUploads.contains(upload.required("UploadId")),
+                            faults.contains("no rules")
+                                    || faults.contains("failover")
+                                    || !target.usedUploads.contains(upload.required("UploadId")),
                             () -> "has an abandoned upload with data: " + KeyLedger.brief(upload.required("UploadId")));
         }
         return keys;
@@ -496,7 +503,7 @@ public final class BucketReplicationRun {
     /** Deletes, replaces or tags a copy behind the source's back, which the verification must notice. */
     private void checkVerificationOfDamage(List<ReplicaChecker> keys) {
         ReplicaChecker key = any(keys);
-        if (key.target().isEmpty() || key.target().size() != key.selected().size()) {
+        if (key.target().isEmpty() || key.target().size() != key.required().size()) {
             return;
         }
         ObservedVersion copy = any(key.target());

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * Compares one key of a source with its replica. The checker knows only what the S3 API of both sides returns, and what
@@ -34,14 +35,31 @@ record ReplicaChecker(
                 .toList();
     }
 
+    /**
+     * Returns the selected versions that need a copy. A gateway that finds the copy of an object in place does not send
+     * it again for the sake of a delete marker below it that hides nothing.
+     */
+    List<ObservedVersion> required() {
+        List<ObservedVersion> selected = selected();
+        if (!ledger.maySelectLate && !ledger.hasLostRecords && !(ledger.mayKeepRemoved && plan.repeats())) {
+            return selected;
+        }
+        return IntStream.range(0, selected.size())
+                .filter(i -> !selected.get(i).listed().isMarker()
+                        || i > 0 && !selected.get(i - 1).listed().isMarker())
+                .mapToObj(selected::get)
+                .toList();
+    }
+
     void check() {
         List<ObservedVersion> selected = selected();
+        List<ObservedVersion> required = required();
         int found = 0;
         for (ObservedVersion copy : target) {
-            found += found < selected.size() && selected.get(found).isEqualTo(copy) ? 1 : 0;
+            found += found < required.size() && required.get(found).isEqualTo(copy) ? 1 : 0;
         }
-        require(found == selected.size(), "lacks a version, or has it in the wrong place");
-        require(!isExact() || target.size() == selected.size(), "has a version too many");
+        require(found == required.size(), "lacks a version, or has it in the wrong place");
+        require(!isExact() || target.size() <= selected.size(), "has a version too many");
         checkCounts();
         checkCurrent(selected);
         for (ObservedVersion version : source) {
@@ -114,13 +132,15 @@ record ReplicaChecker(
         long extra = findings.stream()
                 .filter(finding -> finding.kind() == ReplicaVerifier.Kind.EXTRA)
                 .count();
-        boolean isRight =
-                extra == (rules.covers(ledger.key) ? target.size() - selected().size() : 0)
-                        && findings.stream()
-                                .allMatch(finding -> finding.kind() == ReplicaVerifier.Kind.EXTRA
-                                        || extra > 0
-                                                && finding.versionId().isEmpty()
-                                                && finding.kind() == ReplicaVerifier.Kind.DIFFERENT);
+        boolean isRight = (rules.covers(ledger.key)
+                        ? extra >= target.size() - selected().size()
+                                && extra <= target.size() - required().size()
+                        : extra == 0)
+                && findings.stream()
+                        .allMatch(finding -> finding.kind() == ReplicaVerifier.Kind.EXTRA
+                                || extra > 0
+                                        && finding.versionId().isEmpty()
+                                        && finding.kind() == ReplicaVerifier.Kind.DIFFERENT);
         require(isRight, "has other differences than the verification finds: " + findings);
     }
 

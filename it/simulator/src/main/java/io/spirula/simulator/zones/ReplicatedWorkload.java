@@ -115,6 +115,9 @@ final class ReplicatedWorkload {
         if (kind < 17) {
             noteRemoval(ledger);
             ledger.mayLackNewest = true;
+            if (versioning == Versioning.OFF) { // A target with versions gets a delete marker for this.
+                ledger.writes.add(new KeyLedger.Write("marker", false));
+            }
             return client.send("DELETE", version).thenApply(reply -> "delete -> " + reply.status());
         } else if (kind < 20) {
             ledger.hasTagEdits = true;

@@ -23,6 +23,11 @@ class BucketReplicationRunTest {
     }
 
     @Test
+    void theChangesFromAnotherZoneReachTheTarget() {
+        assertThat(BucketReplicationRun.of(3, 2, false)).contains("requests");
+    }
+
+    @Test
     void aSeedIsTheSameRunEachTime() {
         assertThat(BucketReplicationRun.of(4, 1, false)).isEqualTo(BucketReplicationRun.of(4, 1, false));
     }
