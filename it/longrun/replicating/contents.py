@@ -37,7 +37,7 @@ def describe(server, sdk, bucket, key, version):
     headers = answer["ResponseMetadata"]["HTTPHeaders"]
     facts = {name: text_of(value) for name, value in headers.items() if HEADERS.fullmatch(name)}
     facts |= {"data": hashlib.sha256(answer["Body"].read()).hexdigest(), "etag": answer["ETag"].strip('"')}
-    tags = sdk.get_object_tagging(**named)["TagSet"] if server.has_tags else []
+    tags = sdk.get_object_tagging(**named).get("TagSet", []) if server.has_tags else []
     facts["tags"] = {tag["Key"]: tag["Value"] for tag in tags}
     facts["hold"] = answer.get("ObjectLockLegalHoldStatus") == "ON"
     if "ObjectLockMode" in answer:

@@ -152,7 +152,7 @@ class Source(S3Server):
 
     def await_statuses(self, what, condition, limit=300):
         """Waits until the statuses, by the names of their buckets, fulfill a condition."""
-        until(what, lambda: condition(self.statuses()), limit, 2, self.statuses)
+        until(what, lambda: condition(self.statuses()), limit, 3, self.statuses)
 
     def await_current(self):
         self.await_statuses("all copies are current", lambda found: {s["state"] for s in found.values()} == {"current"})

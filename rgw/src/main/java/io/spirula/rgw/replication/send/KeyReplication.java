@@ -161,6 +161,12 @@ final class KeyReplication {
                                 .anyMatch(order -> isPlain() || history.copy(order) == null);
         return isNeeded
                 ? new CopySearch(link, key, history, isWhole, limit).run().thenAccept(found -> current = found)
+                        // A key that the target cannot have needs no deletion there.
+                        .exceptionallyCompose(error -> Futures.cause(error) instanceof TargetException e
+                                        && e.isInvalidKey()
+                                        && history.unsent().isEmpty()
+                                ? CompletableFuture.allOf()
+                                : CompletableFuture.failedFuture(error))
                 : CompletableFuture.allOf();
     }
 

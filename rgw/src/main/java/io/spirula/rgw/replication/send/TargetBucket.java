@@ -121,6 +121,11 @@ public final class TargetBucket {
     /** Returns a version that is no delete marker, or the current one if {@code id} is empty. */
     CompletableFuture<Optional<Head>> head(Bytes key, String id) {
         return send("HEAD", key, ofVersion(id), Map.of())
+                // The answer to a HEAD has no body, so only a GET tells the reason.
+                .exceptionallyCompose(error -> Futures.cause(error) instanceof TargetException e && e.status() == 400
+                        ? send("GET", key, ofVersion(id), Map.of("range", "bytes=0-0"))
+                                .thenCompose(x -> CompletableFuture.failedFuture(error))
+                        : CompletableFuture.failedFuture(error))
                 .thenApply(reply -> {
                     Headers headers = reply.headers();
                     var version = new VersionOutline(

@@ -4,10 +4,12 @@ import io.spirula.common.env.Futures;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /** A failure to replicate something. The message is one line for the operator. */
 public final class TargetException extends RuntimeException {
     private static final long serialVersionUID = 1;
+    private static final Pattern INVALID_KEY = Pattern.compile("Invalid(Object|Resource)Name|KeyTooLong");
 
     /** The HTTP status; 0 if the failure is not an error response. */
     private final int status;
@@ -23,6 +25,11 @@ public final class TargetException extends RuntimeException {
 
     int status() {
         return status;
+    }
+
+    /** Returns whether the target cannot have a key of this name, as MinIO has none with an empty segment. */
+    boolean isInvalidKey() {
+        return status == 400 && INVALID_KEY.matcher(String.valueOf(getMessage())).find();
     }
 
     /** Returns whether the target asks for fewer requests, or is full. */
