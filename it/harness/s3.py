@@ -75,6 +75,10 @@ class NoAnswer(Failure):
     """A connection has failed, so the server may or may not have carried out the request."""
 
 
+class SlowDown(Failure):
+    """The server has asked for the request to be sent again, as SDKs do by themselves."""
+
+
 class Client(threading.local):
     """An S3 client with one connection for each thread. It costs a tenth of boto3's CPU time.
 
@@ -108,6 +112,8 @@ class Client(threading.local):
         status, headers, data = self.attempt(method, path, parameters, body, headers)
         if not status:
             raise NoAnswer(f"{method} {self.host}/{path} {parameters}: {data}")
+        if status == 503 and b"<Code>SlowDown" in data:
+            raise SlowDown(f"{method} {self.host}/{path} {parameters}: {data[:300]}")
         expect(status < 300, f"{method} {self.host}/{path} {parameters}: {status} {data[:300]}")
         return headers, data
 

@@ -182,7 +182,7 @@ def encryption(run):
     source.replicate("data")
     await_problem(source, "data", "--ca-file")
     source.modify_target(f"--ca-file={certificate.certificate}")
-    await_failures(source, "data", keys, "--allow-plaintext")
+    await_failures(source, "data", keys, "KMS is not configured" if isinstance(target, Minio) else "the target")
     expect_copy(source, target, "data", keys)
     expect(not target.stores(secret), "a target that cannot encrypt has got plain text")
 

@@ -12,7 +12,7 @@ from xml.sax.saxutils import escape
 import botocore.exceptions
 
 from harness.checks import expect, until
-from harness.s3 import NoAnswer
+from harness.s3 import NoAnswer, SlowDown
 
 from . import contents
 
@@ -51,6 +51,8 @@ class Writer:
         changes += [self.retain, self.hold] * bool(objects and self.is_locked)
         try:
             self.dice.choice(changes)(f"{self.bucket}/{key}", after)
+        except SlowDown:
+            after = before
         except NoAnswer:
             self.unanswered += 1
             found = until("the source is back", lambda: self.read(key), 300)[0]
@@ -63,7 +65,7 @@ class Writer:
     def read(self, key):
         try:
             return [contents.read(self.server, self.bucket, key).get(key, [])]
-        except (NoAnswer, botocore.exceptions.BotoCoreError):
+        except (NoAnswer, SlowDown, botocore.exceptions.BotoCoreError):
             return None
 
     def send(self, method, path, version, subresource, document=None):
