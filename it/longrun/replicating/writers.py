@@ -189,6 +189,7 @@ class Writers:
 
     def __exit__(self, *error):
         self.is_stopping = True
+        concurrent.futures.wait(self.running)
         for future in self.running:
             future.result()
 

@@ -157,6 +157,10 @@ final class CopySearch {
         return last == null ? null : history.copy(last.order());
     }
 
+    /**
+     * Drops the records of lost copies, and those of all newer versions, which are therefore sent again while their
+     * copies stay. A source that was restored from a backup also misses copies, and must delete nothing.
+     */
     private CompletableFuture<Void> dropLostCopies(Optional<VersionOutline> current) {
         if (!isWhole) {
             return CompletableFuture.allOf();
@@ -168,8 +172,15 @@ final class CopySearch {
                     ? completedFuture(true)
                     : remote.isVersioned() ? remote.has(key, copy.id()) : completedFuture(current.isPresent());
             return exists.thenAccept(isThere -> {
-                if (!isThere) {
-                    history.record(version.order(), null);
+                if (isThere || copy == null) {
+                    return;
+                }
+                history.record(version.order(), null);
+                if (remote.isVersioned() && copy.sequence() >= 0) { // Otherwise it was being moved.
+                    history.versions().stream()
+                            .map(SourceVersion::order)
+                            .filter(newer -> newer.compareTo(version.order()) < 0 && history.copy(newer) != null)
+                            .forEach(newer -> history.record(newer, null));
                 }
             });
         });
