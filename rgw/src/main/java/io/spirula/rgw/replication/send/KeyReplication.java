@@ -249,8 +249,10 @@ final class KeyReplication {
                 .run()
                 .thenAccept(copy -> {
                     current = Optional.of(copy);
+                    CopyRecord.Settings has =
+                            history.upload(source.order()).isEmpty() ? settings : VersionEdit.unconfirmed(settings);
                     history.recordCopy(
-                            source.order(), source.outline().isNull(), idOfWrite(copy.id()), copy.etag(), settings);
+                            source.order(), source.outline().isNull(), idOfWrite(copy.id()), copy.etag(), has);
                 });
     }
 

@@ -5,6 +5,7 @@ import io.spirula.common.aws.AwsRequestSigner;
 import io.spirula.common.aws.Hmac;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
+import io.spirula.common.env.Futures;
 import io.spirula.common.http.message.Headers;
 import io.spirula.common.stream.ByteSource;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;

@@ -24,6 +24,12 @@ record VersionEdit(BucketLink link, Bytes key, ObjectVersion version, CopyRecord
                 : has;
     }
 
+    /** Returns the settings to record so that they are sent again. Ceph 16 drops the tags of a multipart upload. */
+    static CopyRecord.Settings unconfirmed(CopyRecord.Settings sent) {
+        String tags = sent.tags().isEmpty() && !sent.legalHold() ? "" : UNKNOWN_TAGS;
+        return new CopyRecord.Settings(tags, "", "", sent.legalHold());
+    }
+
     /** Returns the settings that the copy then has. A retention is never shortened, which would need further rights. */
     CompletableFuture<CopyRecord.Settings> run() {
         CopyRecord.Settings has = copy.settings();
