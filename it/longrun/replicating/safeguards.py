@@ -148,7 +148,7 @@ def refusals(run):
     attempt("dd", "if=/dev/zero", f"of={disk}/ballast", "bs=1M")
     put("while-full", size=4 * MIB)
     source.client.put_parts("data/parts-while-full", [os.urandom(5 * MIB), b"end"])
-    await_failures(source, "data", ["while-full", "parts-while-full"], "507")
+    await_failures(source, "data", ["while-full", "parts-while-full"], "no space left")
     put("while-full")
     os.remove(f"{disk}/ballast")
     expect_recovery()

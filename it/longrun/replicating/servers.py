@@ -155,7 +155,7 @@ class Source(S3Server):
         until(what, lambda: condition(self.statuses()), limit, 3, self.statuses)
 
     def await_current(self):
-        self.await_statuses("all copies are current", lambda found: {s["state"] for s in found.values()} == {"current"})
+        self.await_statuses("the copies are current", lambda found: {s["state"] for s in found.values()} == {"current"})
 
     def wipe(self):
         self.kill()

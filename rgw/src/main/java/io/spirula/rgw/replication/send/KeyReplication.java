@@ -160,7 +160,9 @@ final class KeyReplication {
                         && history.goneVersions().keySet().stream()
                                 .anyMatch(order -> isPlain() || history.copy(order) == null);
         return isNeeded
-                ? new CopySearch(link, key, history, isWhole, limit).run().thenAccept(found -> current = found)
+                ? new CopySearch(link, key, history, isWhole, limit)
+                        .run()
+                        .thenAccept(found -> current = found)
                         // A key that the target cannot have needs no deletion there.
                         .exceptionallyCompose(error -> Futures.cause(error) instanceof TargetException e
                                         && e.isInvalidKey()

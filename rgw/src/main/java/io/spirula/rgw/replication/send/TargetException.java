@@ -29,7 +29,8 @@ public final class TargetException extends RuntimeException {
 
     /** Returns whether the target cannot have a key of this name, as MinIO has none with an empty segment. */
     boolean isInvalidKey() {
-        return status == 400 && INVALID_KEY.matcher(String.valueOf(getMessage())).find();
+        return status == 400
+                && INVALID_KEY.matcher(String.valueOf(getMessage())).find();
     }
 
     /** Returns whether the target asks for fewer requests, or is full. */
