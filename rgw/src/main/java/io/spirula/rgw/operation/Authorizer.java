@@ -79,6 +79,7 @@ public final class Authorizer {
             case Right.AllowedOnNew needed -> identity.allowedOnNew(needed.action(), needed.resource());
             case Right.OnEntity entity -> identity.entity(entity);
             case Right.NewKeyOf key -> identity.newKey(key.user());
+            case Right.PassedRole role -> identity.passRole(role.resource());
             case Right.OwnSession session -> identity.ownSession(session.action(), session.resource());
             case Right.TrustedBy role -> identity.trust(role);
             case Right.ClaimedPolicies claimed -> identity.claimedPolicies(claimed);

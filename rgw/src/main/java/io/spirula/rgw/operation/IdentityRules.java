@@ -144,6 +144,16 @@ record IdentityRules(RequestContext call) {
         return decision == PolicyDecision.ALLOW || decision == PolicyDecision.PASS && owns;
     }
 
+    /** As on AWS, neither a bucket policy nor an ACL can grant this right to another account. */
+    @Nullable
+    S3Exception passRole(Arn role) {
+        boolean actsForOwner = call.userId().equals(call.bucket().owner());
+        return call.caller().isAdministrator() || actsForOwner && isAllowedOwn(Action.PASS_ROLE, role)
+                ? null
+                : S3Error.ACCESS_DENIED.exception(
+                        "The sender must act for the bucket's owner, and needs iam:PassRole on " + role);
+    }
+
     @Nullable
     S3Exception ownSession(Action action, Arn user) {
         if (call.caller().temporary()) {

@@ -74,6 +74,14 @@ public sealed interface Right {
      */
     record OnKmsKey(Action action, Arn resource, boolean isShared, Map<String, String> context) implements Right {}
 
+    /** Letting the gateway act for the bucket with a replication target, which policies name as a role. */
+    record PassedRole(Arn resource) implements Right {
+        @Override
+        public Action action() {
+            return Action.PASS_ROLE;
+        }
+    }
+
     /** Starting a session with the caller's own rights. */
     record OwnSession(Action action, Arn resource) implements Right {}
 

@@ -154,6 +154,7 @@ public enum Action {
     LIST_USER_POLICIES("iam:ListUserPolicies"),
     LIST_USERS("iam:ListUsers"),
     MODIFY_ROLE_TRUST_POLICY("iam:ModifyRoleTrustPolicy"),
+    PASS_ROLE("iam:PassRole"),
     PUT_GROUP_POLICY("iam:PutGroupPolicy"),
     PUT_ROLE_POLICY("iam:PutRolePolicy"),
     PUT_USER_POLICY("iam:PutUserPolicy"),
@@ -296,6 +297,9 @@ public enum Action {
 
     /** Returns whether release 0.1 would miss this action, which the pattern matches, or fail on the pattern. */
     boolean isNewIn(String pattern, Set<Action> matches, EvaluationBudget budget) {
+        if (this == PASS_ROLE) {
+            return matches.size() == 1;
+        }
         return text.contains("OIDC")
                 ? !matcher(pattern.toLowerCase(Locale.ROOT), budget).test(lowerCase)
                 : text.startsWith("kms:") && matches.stream().allMatch(other -> other.text.startsWith("kms:"));

@@ -75,7 +75,7 @@ final class UnsupportedActions {
                     ListMFADeviceTags ListMFADevices ListOpenIDConnectProviderTags ListOrganizationsFeatures
                     ListPoliciesGrantingServiceAccess ListPolicyTags ListSAMLProviderTags ListSAMLProviders
                     ListSSHPublicKeys ListSTSRegionalEndpointsStatus ListServerCertificateTags ListServerCertificates
-                    ListServiceSpecificCredentials ListSigningCertificates ListUserTags ListVirtualMFADevices PassRole
+                    ListServiceSpecificCredentials ListSigningCertificates ListUserTags ListVirtualMFADevices
                     PutAccountProperties PutRolePermissionsBoundary PutUserPermissionsBoundary RejectDelegationRequest
                     RemoveRoleFromInstanceProfile ResetServiceSpecificCredential ResyncMFADevice SendDelegationToken
                     SetSTSRegionalEndpointStatus SetSecurityTokenServicePreferences SimulateCustomPolicy

@@ -1,5 +1,6 @@
 package io.spirula.rgw.iam;
 
+import io.spirula.rgw.replication.ReplicationTarget;
 import static io.spirula.rgw.iam.IamFixture.ACCOUNT1;
 import static io.spirula.rgw.iam.IamFixture.ACCOUNT2;
 import static io.spirula.rgw.iam.IamFixture.policy;
@@ -375,5 +376,39 @@ class SseKmsTest {
 
         assertThat(s3.send("HEAD", "/bucket/old").headers().get(SSE)).isEqualTo("aws:kms");
         assertThat(s3.send("GET", "/bucket/old").body()).isEqualTo("hello");
+    }
+
+    @Test
+    void theReplicationGetsNoKeyThatTheOwnerOfTheBucketCouldNotUse() {
+        s3.send("PUT", "/bucket?acl", "x-amz-acl", "public-read-write");
+        put("root1", "/bucket/a", OWN);
+        put("root1", "/one/a", OWN);
+        put("root1", "/bucket/shared", "common");
+        assertThat(status("alice", "GET", "/bucket/a")).isEqualTo(403);
+
+        assertThatThrownBy(() -> keyForReplication("bucket", "a")).hasMessageContaining("another tenant");
+        assertThat(keyForReplication("one", "a")).isNotNull();
+        assertThat(keyForReplication("bucket", "shared")).isNotNull();
+    }
+
+    private @Nullable Object keyForReplication(String name, String key) {
+        var version = Objects.requireNonNull(s3.gateway.objects(bucket(name)).find(Bytes.of(key), null).join());
+        return ServerSideEncryption.ofStored(s3.gateway, bucket(name), version).join();
+    }
+
+    @Test
+    void rulesThatWouldDecryptEveryObjectNeedTheRightToPassTheirRole() {
+        var target = new ReplicationTarget("far", "https://far", "", "A", "S", List.of(ACCOUNT1), "", false, false);
+        ReplicationTarget.replace(s3.gateway.settings(), "far", null, target).join();
+        String rules = "<ReplicationConfiguration><Role>far</Role><Rule><Status>Enabled</Status>"
+                + "<Destination><Bucket>copy</Bucket></Destination></Rule></ReplicationConfiguration>";
+        String anna = member();
+
+        assertThat(s3.sendAs(anna, "PUT", "/one?replication", rules).body()).contains("iam:PassRole");
+        grant("pass", policy("Allow", "iam:PassRole", "arn:aws:iam::" + ACCOUNT1 + ":role/other"));
+        assertThat(s3.sendAs(anna, "PUT", "/one?replication", rules).status()).isEqualTo(403);
+        grant("pass", policy("Allow", "iam:PassRole", "arn:aws:iam::" + ACCOUNT1 + ":role/far"));
+        assertThat(s3.sendAs(anna, "PUT", "/one?replication", rules).status()).isEqualTo(200);
+        assertThat(s3.sendAs("root1", "PUT", "/one?replication", rules).status()).isEqualTo(200);
     }
 }

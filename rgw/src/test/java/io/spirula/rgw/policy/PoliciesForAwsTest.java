@@ -44,7 +44,7 @@ class PoliciesForAwsTest {
                 "s3:GetInventoryConfiguration",
                 "S3:*accesspoint*",
                 "kms:CreateGrant",
-                "iam:PassRole",
+                "iam:CreateInstanceProfile",
                 "sts:SetSourceIdentity",
                 "sns:Subscribe"
             })

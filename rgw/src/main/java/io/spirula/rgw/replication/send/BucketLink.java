@@ -30,7 +30,7 @@ public record BucketLink(
     /** Finds the keys of encrypted versions. */
     public interface DataKeys {
         /** Returns the data key of a version with SSE-S3 or SSE-KMS, or null if it is not encrypted. */
-        CompletableFuture<@Nullable DataKey> of(GatewayStorageLayer gateway, ObjectVersion version);
+        CompletableFuture<@Nullable DataKey> of(GatewayStorageLayer gateway, Bucket bucket, ObjectVersion version);
     }
 
     /**
@@ -69,7 +69,7 @@ public record BucketLink(
 
     /** Returns a range of a version's data in plain text. */
     CompletableFuture<ByteSource> read(Bytes key, ObjectVersion version, long from, long length) {
-        return keys.of(gateway, version).thenCompose(dataKey -> objects().read(key, version, dataKey, from, length));
+        return keys.of(gateway, bucket, version).thenCompose(dataKey -> objects().read(key, version, dataKey, from, length));
     }
 
     /** Reads a range of a version's data, and returns its MD5. */

@@ -90,7 +90,7 @@ record KmsEncryption(String id, @Nullable KmsKeyName master, boolean isShared, S
         String owner = Arn.isAccountId(bucket.owner()) ? bucket.owner() : bucket.tenant();
         S3Error.ACCESS_DENIED.throwUnless(
                 master == null || isShared || master.owner().equals(owner),
-                "The bucket's default key belongs to another tenant or account.");
+                "The key " + id + " belongs to another tenant or account than the bucket.");
     }
 
     /** Returns an encryption with a new data key. */

@@ -1,5 +1,6 @@
 package io.spirula.rgw.s3.encryption;
 
+import io.spirula.common.stream.FutureFailures;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.http.message.Headers;
 import io.spirula.common.http.message.Response;
@@ -155,16 +156,22 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
 
     /**
      * Returns the data key of a version with SSE-S3 or SSE-KMS for the gateway's own work, or null without encryption.
+     * Fails with AccessDenied for a master key that the bucket's owner could not use.
      */
-    public static CompletableFuture<@Nullable DataKey> ofStored(GatewayStorageLayer gateway, ObjectVersion version) {
+    public static CompletableFuture<@Nullable DataKey> ofStored(GatewayStorageLayer gateway, Bucket bucket, ObjectVersion version) {
         Map<String, String> attributes = version.attributes();
         String kind = attributes.get(ObjectAttributeNames.ENCRYPTION);
         if (kind == null) {
             return CompletableFuture.completedFuture(null);
         }
-        return kind.equals(KMS)
-                ? KmsEncryption.ofStored(attributes).decrypt(gateway, attributes)
-                : gateway.keyRing().unwrap(wrappedKey(attributes)).thenApply(key -> key);
+        if (!kind.equals(KMS)) {
+            return gateway.keyRing().unwrap(wrappedKey(attributes)).thenApply(key -> key);
+        }
+        KmsEncryption encryption = KmsEncryption.ofStored(attributes);
+        return FutureFailures.attempt(() -> {
+            encryption.requireUsableFor(bucket);
+            return encryption.decrypt(gateway, attributes);
+        });
     }
 
     /** Returns the data key of a copy's source version, or null if it is not encrypted. */

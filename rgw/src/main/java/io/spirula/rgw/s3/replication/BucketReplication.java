@@ -1,5 +1,6 @@
 package io.spirula.rgw.s3.replication;
 
+import io.spirula.rgw.policy.Arn;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.http.message.Response;
@@ -33,9 +34,14 @@ public final class BucketReplication {
 
     private BucketReplication() {}
 
+    /** Answers PutBucketReplication. The rules read every object and write with the target's keys, like a role. */
     public static CompletableFuture<Response> put(RequestContext call) {
         return call.xml(ReplicationConfiguration.ROOT)
-                .thenCompose(document -> check(call.gateway().store(), call.settings(), call.bucket(), document))
+                .thenCompose(document -> {
+                    String target = ReplicationConfiguration.parse(document, Instant.EPOCH).target();
+                    call.require(new Right.PassedRole(new Arn("aws", "iam", "", call.caller().accountOrTenant(), "role/" + target)));
+                    return check(call.gateway().store(), call.settings(), call.bucket(), document);
+                })
                 .thenCompose(text -> store(call, 200, text));
     }
 

@@ -123,4 +123,11 @@ class BucketReplicationTest {
 
         assertThat(S3Fixture.read(upload.join()).code()).isEqualTo("SlowDown");
     }
+
+    @Test
+    void noGrantLetsAnotherOwnerSendTheObjectsAway() {
+        assertThat(s3.send("PUT", "/bkt?acl", "x-amz-grant-full-control", "id=bob").status()).isEqualTo(200);
+
+        assertThat(configure("bob", "bkt", "offsite", rule("")).body()).contains("AccessDenied", "iam:PassRole");
+    }
 }
