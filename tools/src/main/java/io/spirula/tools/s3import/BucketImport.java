@@ -271,7 +271,10 @@ final class BucketImport {
                             })));
             missing.values().forEach(this::copyKeyOf);
             unvisited.forEach((listed, found) -> attempt(listed, () -> {
-                if (updateIfAsked(listed, found)) {
+                // The listing with metadata would skip the version, too.
+                boolean isSkipped = context.options().tagCheck() == S3Import.TagCheck.LISTING
+                        && !listed.deleteMarker() && verification.isUnlisted(listed);
+                if (isSkipped ? update(listed, found) : updateIfAsked(listed, found)) {
                     report.count(ImportReport.Outcome.UPDATED);
                 }
             }));

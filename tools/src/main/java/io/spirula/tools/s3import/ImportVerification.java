@@ -100,6 +100,11 @@ final class ImportVerification {
         return surplus.get(slotOfKey(version));
     }
 
+    /** Like {@link #mayBeUnlisted}, but false for the other versions of the key. */
+    boolean isUnlisted(SourceVersion version) {
+        return counts[slot(version)] < 0;
+    }
+
     /** Reports the objects of earlier runs that the source has changed and no longer lists, as MinIO does. */
     void checkUnlisted(String sourceBucket, boolean isVersioned) {
         if (!surplus.isEmpty()) {

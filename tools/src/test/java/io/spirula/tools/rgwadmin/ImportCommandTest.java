@@ -629,4 +629,19 @@ class ImportCommandTest {
         assertThat(target.ok("GET", "/bkt/a", "").headers().get("x-amz-server-side-encryption"))
                 .isEqualTo("AES256");
     }
+
+    @Test
+    void theTagsOfAVersionThatTheListingWithMetadataSkipsAreAskedFor() {
+        List.of("a", "b").forEach(key -> source.put("/bkt/" + key, key));
+        assertImportsEqually("2 copied");
+        source.put("/bkt/a?tagging", tags("new"));
+        source.quirk = (request, server) -> {
+            Reply reply = server.apply(request.endsWith("prefix=") && !request.contains("max-keys") ? request + "b" : request);
+            return request.contains("metadata=true")
+                    ? reply.with(reply.body().replace("</Key>", "</Key><UserMetadata/><Internal/>"))
+                    : reply;
+        };
+        assertThat(run()).contains("1 updated").doesNotContain("cannot notice");
+        assertThat(target.get("/bkt/a?tagging")).contains("new");
+    }
 }
