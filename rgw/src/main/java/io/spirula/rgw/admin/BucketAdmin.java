@@ -13,6 +13,7 @@ import io.spirula.rgw.policy.PrincipalName;
 import io.spirula.rgw.ratelimit.RateLimit;
 import io.spirula.rgw.repair.BucketIndexRepair;
 import io.spirula.rgw.repair.RepairProgress;
+import io.spirula.rgw.replication.ReplicationConfiguration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -122,9 +123,15 @@ public record BucketAdmin(GatewayStorageLayer gateway) {
 
     /**
      * Removes all objects of a bucket, including doubtful ones. Rebuilds a damaged index first, because only the
-     * rebuild finds the data of the damaged ranges.
+     * rebuild finds the data of the damaged ranges. Ends the bucket's replication, which would otherwise delete as many
+     * of the copies as it reaches before the bucket is gone.
      */
-    CompletableFuture<Void> purge(Bucket bucket, Consumer<String> progress) {
+    public CompletableFuture<Void> purge(Bucket bucket, Consumer<String> progress) {
+        if (bucket.document(ReplicationConfiguration.DOCUMENT) != null) {
+            return gateway.buckets()
+                    .update(bucket, now -> now.withDocument(ReplicationConfiguration.DOCUMENT, null))
+                    .thenCompose(updated -> purge(updated, progress));
+        }
         BucketIndexRepair repair =
                 new BucketIndexRepair(gateway, bucket, new RepairProgress(gateway.clock(), progress));
         return repair.rebuild(true)

@@ -46,6 +46,9 @@ final class TargetConnection extends SimpleChannelInboundHandler<HttpObject> {
     /** The time after which an idle connection is closed. It is shorter than that of the common servers. */
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(4);
 
+    /** The number of timeouts after which an answer that is kept in memory must have ended, however it trickles. */
+    private static final int ANSWER_TIMEOUTS = 20;
+
     private final Reactor reactor;
     private @Nullable Channel channel;
     private @Nullable Exchange exchange;
@@ -59,6 +62,7 @@ final class TargetConnection extends SimpleChannelInboundHandler<HttpObject> {
         final List<Bytes> body = new ArrayList<>();
         long unsent;
         long received;
+        long headNanos;
 
         @Nullable
         HttpResponse head;
@@ -177,6 +181,7 @@ final class TargetConnection extends SimpleChannelInboundHandler<HttpObject> {
         }
         if (message instanceof HttpResponse head) {
             own.head = head;
+            own.headNanos = reactor.clock().nanoTime();
         }
         HttpResponse head = own.head;
         if (head == null || head.status().code() < 200 || !(message instanceof HttpContent content)) {
@@ -193,6 +198,12 @@ final class TargetConnection extends SimpleChannelInboundHandler<HttpObject> {
         }
         if (own.received > TargetTransport.MAX_REPLY_BYTES) {
             fail("the target's answer has more than " + (TargetTransport.MAX_REPLY_BYTES >> 20) + " MiB");
+        } else if (own.unsent > 0 && head.status().code() / 100 == 2) {
+            fail("the target has confirmed a request before it had all data");
+        } else if (own.received > 0
+                && progressNanos - own.headNanos
+                        > ANSWER_TIMEOUTS * own.call.timeout().toNanos()) {
+            fail("the target's answer does not end");
         } else if (content instanceof LastHttpContent) {
             Headers headers = new Headers();
             head.headers().forEach(header -> headers.add(header.getKey(), header.getValue()));

@@ -1,6 +1,7 @@
 package io.spirula.rgw.replication;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.store.LruMap;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.ObjectVersion;
@@ -10,6 +11,7 @@ import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.ZoneJson;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -44,14 +46,24 @@ public record ReplicationConfiguration(String target, String bucket, List<Replic
     private static final String BUCKET_ARN = "arn:[\\w-]+:s3:::";
     private static final String ROLE_ARN = "arn:[\\w-]+:iam::\\w*:role/";
     private static final int MAX_RULES = 1000;
+    private static final int MAX_PREFIX_BYTES = 1024;
+
+    /** The parsed configurations by their text. Every read and every change of an object needs its bucket's. */
+    private static final Map<String, ReplicationConfiguration> STORED =
+            Collections.synchronizedMap(new LruMap<>(4 << 20, (text, parsed) -> text.length()));
 
     /** Returns a bucket's configuration, or null if it has none. */
     public static @Nullable ReplicationConfiguration of(Bucket bucket) {
         String stored = bucket.document(DOCUMENT);
         String since = bucket.document(SINCE);
-        return stored == null
-                ? null
-                : parse(XmlElement.ofStored(stored, ROOT), since == null ? Instant.EPOCH : Instant.parse(since));
+        if (stored == null) {
+            return null;
+        }
+        ReplicationConfiguration parsed =
+                STORED.computeIfAbsent(stored, text -> parse(XmlElement.parse(Bytes.of(text), ROOT), Instant.EPOCH));
+        return since == null
+                ? parsed
+                : new ReplicationConfiguration(parsed.target, parsed.bucket, parsed.rules, Instant.parse(since));
     }
 
     /** Returns a bucket with only the documents that its replication needs. */
@@ -129,9 +141,13 @@ public record ReplicationConfiguration(String target, String bucket, List<Replic
         S3Error.INVALID_REQUEST.throwIf(
                 !tags.isEmpty() && (deleteMarkers || Boolean.TRUE.equals(versionDeletions)),
                 "A rule with a tag filter cannot replicate deletions.");
+        String prefix =
+                (rule.child("Prefix") == null ? filter : rule).path("Prefix").text();
+        S3Error.INVALID_ARGUMENT.throwIf(
+                Bytes.of(prefix).size() > MAX_PREFIX_BYTES, "A prefix is longer than any key.");
         return new ReplicationRule(
                 priority == null ? 0 : Integer.parseInt(priority),
-                (rule.child("Prefix") == null ? filter : rule).path("Prefix").text(),
+                prefix,
                 tags,
                 isEnabled(rule, "ExistingObjectReplication", true),
                 deleteMarkers,

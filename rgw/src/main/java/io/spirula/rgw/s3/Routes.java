@@ -165,7 +165,10 @@ final class Routes {
                 "bucket GET replicationStatus",
                 BucketReplication::status,
                 onTarget(GET_REPLICATION_CONFIGURATION, LIST_BUCKET));
-        add("bucket PUT replication", BucketReplication::put, onTarget(PUT_REPLICATION_CONFIGURATION, Action.PASS_ROLE));
+        add(
+                "bucket PUT replication",
+                BucketReplication::put,
+                onTarget(PUT_REPLICATION_CONFIGURATION, Action.PASS_ROLE));
         add("bucket DELETE replication", BucketReplication::delete, PUT_REPLICATION_CONFIGURATION);
         UnsupportedBucketFeature accelerate = new UnsupportedBucketFeature("AccelerateConfiguration");
         add("bucket GET accelerate", accelerate::get, GET_ACCELERATE_CONFIGURATION);

@@ -131,4 +131,13 @@ class HttpTargetTransportTest {
             assertThatThrownBy(reply::join).hasMessageContaining("more than 8 MiB");
         }
     }
+
+    @Test
+    void aSuccessBeforeTheEndOfTheBodyIsAFailure() throws IOException {
+        CompletableFuture<Reply> reply = sendTerabyte(PATIENCE);
+        try (Socket socket = accept()) {
+            answer(socket, OK);
+            assertThatThrownBy(reply::join).hasMessageContaining("before it had all data");
+        }
+    }
 }

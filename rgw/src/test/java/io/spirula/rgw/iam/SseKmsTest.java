@@ -1,6 +1,5 @@
 package io.spirula.rgw.iam;
 
-import io.spirula.rgw.replication.ReplicationTarget;
 import static io.spirula.rgw.iam.IamFixture.ACCOUNT1;
 import static io.spirula.rgw.iam.IamFixture.ACCOUNT2;
 import static io.spirula.rgw.iam.IamFixture.policy;
@@ -15,6 +14,7 @@ import io.spirula.rgw.crypt.FakeKms;
 import io.spirula.rgw.crypt.KmsKeyCache;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.ObjectAttributeNames;
+import io.spirula.rgw.replication.ReplicationTarget;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.s3.S3Fixture.Answer;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
@@ -392,7 +392,8 @@ class SseKmsTest {
     }
 
     private @Nullable Object keyForReplication(String name, String key) {
-        var version = Objects.requireNonNull(s3.gateway.objects(bucket(name)).find(Bytes.of(key), null).join());
+        var version = Objects.requireNonNull(
+                s3.gateway.objects(bucket(name)).find(Bytes.of(key), null).join());
         return ServerSideEncryption.ofStored(s3.gateway, bucket(name), version).join();
     }
 
@@ -409,6 +410,7 @@ class SseKmsTest {
         assertThat(s3.sendAs(anna, "PUT", "/one?replication", rules).status()).isEqualTo(403);
         grant("pass", policy("Allow", "iam:PassRole", "arn:aws:iam::" + ACCOUNT1 + ":role/far"));
         assertThat(s3.sendAs(anna, "PUT", "/one?replication", rules).status()).isEqualTo(200);
-        assertThat(s3.sendAs("root1", "PUT", "/one?replication", rules).status()).isEqualTo(200);
+        assertThat(s3.sendAs("root1", "PUT", "/one?replication", rules).status())
+                .isEqualTo(200);
     }
 }

@@ -15,7 +15,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Alice's bucket bkt, and its replication to the bucket copy of another gateway, in virtual time. */
 public final class InMemoryReplication {
@@ -27,6 +29,9 @@ public final class InMemoryReplication {
 
     /** Whether no request reaches the target. */
     public boolean isCut;
+
+    /** Returns an answer in place of the target's, or null to let the target answer. */
+    public Function<TargetTransport.Call, @Nullable CompletableFuture<TargetTransport.Reply>> quirk = call -> null;
 
     private final List<S3Fixture> gateways = new ArrayList<>(List.of(source));
 
@@ -57,11 +62,16 @@ public final class InMemoryReplication {
 
     /** Replicates the keys with a prefix, and their delete markers. */
     public void enable(String prefix) {
+        enable("bkt", prefix);
+    }
+
+    void enable(String bucket, String prefix) {
         String xml = """
                 <ReplicationConfiguration><Role>offsite</Role><Rule><Status>Enabled</Status><Prefix>%s</Prefix>
                 <DeleteMarkerReplication><Status>Enabled</Status></DeleteMarkerReplication>
                 <Destination><Bucket>arn:aws:s3:::copy</Bucket></Destination></Rule></ReplicationConfiguration>""".formatted(prefix);
-        assertThat(source.sendAs("alice", "PUT", "/bkt?replication", xml).body())
+        assertThat(source.sendAs("alice", "PUT", "/" + bucket + "?replication", xml)
+                        .body())
                 .isEmpty();
     }
 
@@ -85,10 +95,15 @@ public final class InMemoryReplication {
         return agent;
     }
 
-    private CompletableFuture<TargetTransport.Reply> send(ReplicationTarget to, TargetTransport.Call call) {
+    CompletableFuture<TargetTransport.Reply> send(ReplicationTarget to, TargetTransport.Call call) {
         if (isCut) {
             call.body().close();
             return CompletableFuture.failedFuture(new TargetException("connection refused"));
+        }
+        CompletableFuture<TargetTransport.Reply> other = quirk.apply(call);
+        if (other != null) {
+            call.body().close();
+            return other;
         }
         StringBuilder body = new StringBuilder();
         for (Bytes piece = call.body().next().join();
@@ -102,6 +117,12 @@ public final class InMemoryReplication {
                 .flatMap(header -> Stream.of(header.getKey(), header.getValue()))
                 .toArray(String[]::new);
         Answer answer = target.sendAs(to.accessKey(), call.method(), call.target(), body.toString(), headers);
+        if (call.method().equals("HEAD") && answer.status() == 200) { // The HTTP server would add this header.
+            String data =
+                    target.sendAs(to.accessKey(), "GET", call.target(), "").body();
+            answer.headers()
+                    .set("content-length", Integer.toString(Bytes.of(data).size()));
+        }
         return CompletableFuture.supplyAsync(
                 () -> new TargetTransport.Reply(answer.status(), answer.headers(), Bytes.of(answer.body())),
                 source.reactor);

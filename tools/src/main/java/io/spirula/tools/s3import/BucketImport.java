@@ -273,7 +273,8 @@ final class BucketImport {
             unvisited.forEach((listed, found) -> attempt(listed, () -> {
                 // The listing with metadata would skip the version, too.
                 boolean isSkipped = context.options().tagCheck() == S3Import.TagCheck.LISTING
-                        && !listed.deleteMarker() && verification.isUnlisted(listed);
+                        && !listed.deleteMarker()
+                        && verification.isUnlisted(listed);
                 if (isSkipped ? update(listed, found) : updateIfAsked(listed, found)) {
                     report.count(ImportReport.Outcome.UPDATED);
                 }

@@ -636,7 +636,8 @@ class ImportCommandTest {
         assertImportsEqually("2 copied");
         source.put("/bkt/a?tagging", tags("new"));
         source.quirk = (request, server) -> {
-            Reply reply = server.apply(request.endsWith("prefix=") && !request.contains("max-keys") ? request + "b" : request);
+            Reply reply = server.apply(
+                    request.endsWith("prefix=") && !request.contains("max-keys") ? request + "b" : request);
             return request.contains("metadata=true")
                     ? reply.with(reply.body().replace("</Key>", "</Key><UserMetadata/><Internal/>"))
                     : reply;

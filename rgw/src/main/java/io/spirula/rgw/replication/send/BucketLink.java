@@ -69,7 +69,8 @@ public record BucketLink(
 
     /** Returns a range of a version's data in plain text. */
     CompletableFuture<ByteSource> read(Bytes key, ObjectVersion version, long from, long length) {
-        return keys.of(gateway, bucket, version).thenCompose(dataKey -> objects().read(key, version, dataKey, from, length));
+        return keys.of(gateway, bucket, version)
+                .thenCompose(dataKey -> objects().read(key, version, dataKey, from, length));
     }
 
     /** Reads a range of a version's data, and returns its MD5. */
@@ -87,7 +88,7 @@ public record BucketLink(
     /** Reads the data of a version on both sides, and returns whether it is the same. */
     CompletableFuture<Boolean> hasSameData(Bytes key, ObjectVersion version, String copyId) {
         return md5(key, version, 0, version.size())
-                .thenCompose(own -> remote.md5(key, copyId).thenApply(own::equals));
+                .thenCompose(own -> remote.md5(key, copyId, version.size()).thenApply(own::equals));
     }
 
     /** Returns the whole version with a sort key. Fails with {@link VersionReplacedException} if it is gone. */

@@ -43,6 +43,12 @@ final class BucketReplicator {
 
     private static final Duration LONGEST_REST = Duration.ofMinutes(1);
 
+    /** The most comparisons that read one target at a time. Each has a connection and three pages of listings. */
+    private static final int COMPARISON_QUEUES = 4;
+
+    /** The steps after which a comparison gives way to the others in its queue. */
+    private static final int STEPS_OF_A_TURN = 20;
+
     private final BucketLink link;
     private final Reactor reactor;
     private final SenderLease lease;
@@ -210,27 +216,55 @@ final class BucketReplicator {
     }
 
     private CompletableFuture<Void> compare() {
-        var steps = new BucketComparison(link, comparison.isFirst(), requireNonNull(comparison.after()));
-        return AsyncLoop.whileTrue(() -> !isActive()
-                        ? completedFuture(false)
-                        : steps.step().thenCompose(last -> {
-                            // A state without a comparison and without a backlog would say that the copy is complete.
-                            CompletableFuture<Void> counted = last.isPresent()
-                                    ? CompletableFuture.allOf()
-                                    : link.log().table().flushSummary().thenCompose(x -> count());
-                            return counted.thenApply(x -> {
-                                comparison = comparison.at(last.orElse(null));
-                                comparisonProblem = "";
-                                return last.isPresent();
-                            });
-                        }))
+        return AsyncLoop.whileTrue(this::compareInTurn)
+                .thenCompose(x -> finishComparison())
                 .whenComplete((x, error) -> {
-                    if (error != null) {
+                    if (error != null && isActive()) {
                         comparisonProblem =
                                 "cannot compare the bucket with the target: " + BackgroundTasks.reason(error);
                         nextComparisonNanos = nanoTime() + TargetAvailability.SETTLING.toNanos();
                     }
                 });
+    }
+
+    /** Waits for the bucket's turn. The queue must not see a failure, which it would pass on to the other buckets. */
+    private CompletableFuture<Boolean> compareInTurn() {
+        Bytes queue = Bytes.of(Integer.toString(Math.floorMod(link.bucket().id().hashCode(), COMPARISON_QUEUES)));
+        CompletableFuture<Boolean> hasMore = new CompletableFuture<>();
+        return link.gateway()
+                .queues("compare with the target " + link.target().name())
+                .add(
+                        queue,
+                        () -> FutureFailures.attempt(this::compareSome).handle((more, error) -> {
+                            FutureFailures.settle(hasMore, more, error);
+                            return true;
+                        }))
+                .thenCompose(x -> hasMore);
+    }
+
+    /** Compares the keys of one turn. Returns false at the end of the bucket. */
+    private CompletableFuture<Boolean> compareSome() {
+        var steps = new BucketComparison(link, comparison.isFirst(), requireNonNull(comparison.after()));
+        return AsyncLoop.iterate(
+                1,
+                step -> !isActive()
+                        ? CompletableFuture.failedFuture(new TargetException("this gateway no longer sends"))
+                        : steps.step().thenApply(last -> {
+                            if (last.isEmpty()) {
+                                return LoopStep.last(false);
+                            }
+                            comparison = comparison.at(last.get());
+                            comparisonProblem = "";
+                            return step < STEPS_OF_A_TURN ? LoopStep.next(step + 1) : LoopStep.last(true);
+                        }));
+    }
+
+    /** Counts first, because a state without a comparison and without a backlog says that the copy is complete. */
+    private CompletableFuture<Void> finishComparison() {
+        return link.log().table().flushSummary().thenCompose(x -> count()).thenRun(() -> {
+            comparison = comparison.at(null);
+            comparisonProblem = "";
+        });
     }
 
     /** Continues the pass over the sync log, until its end or until nothing can be sent. */

@@ -44,6 +44,9 @@ final class CopySearch {
     private static final int FIRST_PAGE = 16;
     private static final int PAGE = 1000;
 
+    /** The most pages of one listing that may have no further version of the key. */
+    private static final int MAX_IDLE_PAGES = 100;
+
     private final BucketLink link;
     private final TargetBucket remote;
     private final Bytes key;
@@ -53,6 +56,8 @@ final class CopySearch {
 
     /** The versions of the key at the target as far as they have been read, newest first. */
     private final List<VersionOutline> found = new ArrayList<>();
+
+    private int pages;
 
     /** Thrown if the target has lost a copy, so that all versions of the key have to be compared. */
     static final class CopyLost extends RuntimeException {
@@ -135,6 +140,9 @@ final class CopySearch {
                                             .forEach(entry -> found.add(entry.version()));
                                     if (found.size() > limit) {
                                         throw new KeyHistory.TooLong(limit);
+                                    }
+                                    if (++pages > found.size() + MAX_IDLE_PAGES) {
+                                        throw new TargetException("the target's listing does not advance");
                                     }
                                     boolean isDone = !page.entries().stream()
                                                     .allMatch(
@@ -256,11 +264,14 @@ final class CopySearch {
     private CompletableFuture<List<VersionOutline>> align(
             List<SourceVersion> versions, List<VersionOutline> candidates, Map<String, String> owners) {
         List<VersionOutline> copies = new ArrayList<>();
+        Map<Integer, Integer> mergedFrom = new HashMap<>(); // Each count takes a pass over the versions.
         return AsyncLoop.each(candidates, candidate -> {
                     if (copies.size() == versions.size()) {
                         return CompletableFuture.allOf();
                     }
-                    int merged = candidate.deleteMarker() ? 0 : mergedMarkers(versions, copies.size());
+                    int merged = candidate.deleteMarker()
+                            ? 0
+                            : mergedFrom.computeIfAbsent(copies.size(), from -> mergedMarkers(versions, from));
                     SourceVersion version = versions.get(copies.size() + merged);
                     String owner = owners.get(identity(remote, candidate.id(), candidate.etag()));
                     return (owner == null ? isCopy(version, candidate) : completedFuture(owner.equals(version.order())))

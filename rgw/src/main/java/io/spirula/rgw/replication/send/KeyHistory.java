@@ -26,10 +26,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -59,11 +61,17 @@ final class KeyHistory {
     /** The records for the present destination, by the sort keys of their versions. */
     private final NavigableMap<String, CopyRecord> copies = new TreeMap<>();
 
+    /** The complete ones among the {@link #copies}, in their order at the target. */
+    private final NavigableSet<Place> places = new TreeSet<>(
+            Comparator.comparingLong(Place::sequence).thenComparing(Place::order, Comparator.reverseOrder()));
+
     /** The values of the records as they are stored, for any destination. */
     private final Map<String, Bytes> stored = new HashMap<>();
 
     private final Deque<RowCompareAndSet> unsaved = new ArrayDeque<>();
     private long sequence;
+
+    private record Place(long sequence, String order) {}
 
     /** Thrown if a key has more versions to look at than the limit allows. */
     static final class TooLong extends RuntimeException {
@@ -154,7 +162,7 @@ final class KeyHistory {
                                 CopyRecord copy = CopyRecord.CODEC.fromBytes(entry.value());
                                 stored.put(entry.column().utf8(), entry.value().compact());
                                 if (copy.destination().equals(destination)) {
-                                    copies.put(entry.column().utf8(), copy);
+                                    remember(entry.column().utf8(), copy);
                                     sequence = Math.max(sequence, copy.sequence());
                                 }
                             }
@@ -270,16 +278,11 @@ final class KeyHistory {
 
     /** Gives a delete marker's copy to the next marker, if that was merged into it. Returns whether it was. */
     boolean passOn(String order) {
-        Comparator<String> byPlace = Comparator.<String>comparingLong(
-                        other -> requireNonNull(copies.get(other)).sequence())
-                .thenComparing(Comparator.reverseOrder());
         CopyRecord copy = copy(order);
-        String heir = copy == null || copy.isMerged() || !copy.etag().isEmpty()
+        Place above = copy == null || copy.isMerged() || !copy.etag().isEmpty()
                 ? null
-                : copies().keySet().stream()
-                        .filter(other -> byPlace.compare(other, order) > 0)
-                        .min(byPlace)
-                        .orElse(null);
+                : places.higher(new Place(copy.sequence(), order));
+        String heir = above == null ? null : above.order;
         CopyRecord next = heir == null ? null : copy(heir);
         if (copy == null || heir == null || next == null || !next.isMerged()) {
             return false;
@@ -360,7 +363,17 @@ final class KeyHistory {
         }
         change.set(cell, value);
         stored.compute(order, (x, old) -> value);
-        copies.compute(order, (x, old) -> copy);
+        remember(order, copy);
+    }
+
+    private void remember(String order, @Nullable CopyRecord copy) {
+        CopyRecord old = copy == null ? copies.remove(order) : copies.put(order, copy);
+        if (old != null) {
+            places.remove(new Place(old.sequence(), order));
+        }
+        if (copy != null && copy.isComplete()) {
+            places.add(new Place(copy.sequence(), order));
+        }
     }
 
     /**

@@ -223,7 +223,7 @@ public final class ReplicaVerifier {
             return completedFuture("its metadata");
         }
         if (settings.legalHold() && !"ON".equals(headers.get("x-amz-object-lock-legal-hold"))
-                || settings.isRetained(link.now()) && !headers.has("x-amz-object-lock-mode")) {
+                || settings.isRetained(link.now()) && !head.hasRetention(settings)) {
             return completedFuture("its lock");
         }
         return remote.tags(key, copy.id())

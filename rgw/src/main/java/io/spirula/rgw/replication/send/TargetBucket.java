@@ -13,6 +13,7 @@ import io.spirula.rgw.checksum.RunningChecksum;
 import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.UriEncoding;
+import io.spirula.rgw.replication.CopyRecord;
 import io.spirula.rgw.replication.ReplicationTarget;
 import io.spirula.rgw.replication.VersionOutline;
 import io.spirula.rgw.xml.XmlElement;
@@ -54,6 +55,15 @@ public final class TargetBucket {
 
     /** A version with the headers that the target returns for it. */
     record Head(VersionOutline version, Headers headers) {
+        /** Returns whether the version is retained at least as long and as strictly. Servers cut times to seconds. */
+        boolean hasRetention(CopyRecord.Settings wanted) {
+            String mode = headers.get("x-amz-object-lock-mode", "");
+            Instant until = time(headers.get("x-amz-object-lock-retain-until-date"), Instant.EPOCH);
+            return (mode.equals(wanted.mode()) || mode.equals("COMPLIANCE"))
+                    && until.getEpochSecond()
+                            >= Instant.parse(wanted.retainUntil()).getEpochSecond();
+        }
+
         boolean hasLegalHold() {
             return "ON".equals(headers.get("x-amz-object-lock-legal-hold"));
         }
@@ -148,11 +158,23 @@ public final class TargetBucket {
                         || reply.status() != 404 && checked(reply).status() == 200);
     }
 
-    /** Returns the MD5 of a version's data. */
-    CompletableFuture<Bytes> md5(Bytes key, String id) {
+    /** Returns the MD5 of a version's data. Fails as soon as the target sends more than {@code size} bytes. */
+    CompletableFuture<Bytes> md5(Bytes key, String id, long size) {
         RunningChecksum sum = ChecksumAlgorithm.MD5.start();
+        Consumer<Bytes> sink = new Consumer<>() {
+            private long received;
+
+            @Override
+            public void accept(Bytes piece) {
+                received += piece.size();
+                if (received > size) {
+                    throw new TargetException("the target sends more data than the copy has");
+                }
+                sum.update(piece);
+            }
+        };
         // Some servers decompress an object with a Content-Encoding for a client that does not accept it.
-        return exchange("GET", key, ofVersion(id), Map.of("accept-encoding", "gzip"), ByteSource.EMPTY, 0, sum::update)
+        return exchange("GET", key, ofVersion(id), Map.of("accept-encoding", "gzip"), ByteSource.EMPTY, 0, sink)
                 .thenApply(TargetBucket::checked)
                 .thenApply(x -> sum.value());
     }
@@ -259,6 +281,11 @@ public final class TargetBucket {
             ByteSource body,
             long length,
             @Nullable Consumer<Bytes> sink) {
+        if (leavesBucket(key)) {
+            body.close();
+            return CompletableFuture.failedFuture(
+                    new TargetException(400, "InvalidObjectName: as a path, the key would lead out of the bucket"));
+        }
         String path = "/" + name + (key.isEmpty() ? "" : "/" + UriEncoding.encodePath(key.utf8()))
                 + (query.isEmpty() ? "" : "?" + query);
         String payload = length == 0 ? Hmac.hash("") : AwsRequestSigner.UNSIGNED_PAYLOAD;
@@ -267,6 +294,22 @@ public final class TargetBucket {
         // A server may join the parts of a large object before it answers.
         Duration timeout = method.equals("POST") && length > 0 ? TIMEOUT.multipliedBy(10) : TIMEOUT;
         return transport.send(target, new TargetTransport.Call(method, path, signed, body, length, timeout, sink));
+    }
+
+    /** Returns whether a server or a proxy that resolves the segments of a key would reach another bucket. */
+    private static boolean leavesBucket(Bytes key) {
+        int depth = 0;
+        for (String segment : key.utf8().split("/", -1)) {
+            depth += switch (segment) {
+                case ".." -> -1;
+                case "", "." -> 0;
+                default -> 1;
+            };
+            if (depth < 0) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static TargetTransport.Reply checked(TargetTransport.Reply reply) {

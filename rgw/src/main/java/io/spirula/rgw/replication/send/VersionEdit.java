@@ -34,6 +34,18 @@ record VersionEdit(BucketLink link, Bytes key, ObjectVersion version, CopyRecord
     CompletableFuture<CopyRecord.Settings> run() {
         CopyRecord.Settings has = copy.settings();
         CopyRecord.Settings wanted = CopyRecord.Settings.of(version);
+        if (!wanted.isRetained(link.now()) || !isStronger(wanted, has)) {
+            return send(has, wanted, false);
+        }
+        // The copy may have a longer retention than its record, and the target would refuse to shorten it.
+        return link.remote()
+                .head(key, copy.id())
+                .thenCompose(
+                        head -> send(has, wanted, head.isEmpty() || !head.get().hasRetention(wanted)));
+    }
+
+    private CompletableFuture<CopyRecord.Settings> send(
+            CopyRecord.Settings has, CopyRecord.Settings wanted, boolean withRetention) {
         Map<String, XmlWriter> documents = new LinkedHashMap<>();
         if (!has.tags().equals(wanted.tags())) {
             XmlWriter xml = XmlWriter.s3("Tagging").start("TagSet");
@@ -44,7 +56,7 @@ record VersionEdit(BucketLink link, Bytes key, ObjectVersion version, CopyRecord
                             .end("Tag"));
             documents.put("tagging", xml.end("TagSet").end("Tagging"));
         }
-        if (wanted.isRetained(link.now()) && isStronger(wanted, has)) {
+        if (withRetention) {
             documents.put(
                     "retention",
                     XmlWriter.s3("Retention")

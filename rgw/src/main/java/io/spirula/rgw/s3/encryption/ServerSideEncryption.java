@@ -1,9 +1,9 @@
 package io.spirula.rgw.s3.encryption;
 
-import io.spirula.common.stream.FutureFailures;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.http.message.Headers;
 import io.spirula.common.http.message.Response;
+import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
@@ -158,7 +158,8 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
      * Returns the data key of a version with SSE-S3 or SSE-KMS for the gateway's own work, or null without encryption.
      * Fails with AccessDenied for a master key that the bucket's owner could not use.
      */
-    public static CompletableFuture<@Nullable DataKey> ofStored(GatewayStorageLayer gateway, Bucket bucket, ObjectVersion version) {
+    public static CompletableFuture<@Nullable DataKey> ofStored(
+            GatewayStorageLayer gateway, Bucket bucket, ObjectVersion version) {
         Map<String, String> attributes = version.attributes();
         String kind = attributes.get(ObjectAttributeNames.ENCRYPTION);
         if (kind == null) {

@@ -1,6 +1,5 @@
 package io.spirula.rgw.s3.replication;
 
-import io.spirula.rgw.policy.Arn;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.http.message.Response;
@@ -13,6 +12,7 @@ import io.spirula.rgw.operation.BucketXmlConfiguration;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.policy.Action;
+import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.replication.ReplicationConfiguration;
 import io.spirula.rgw.replication.ReplicationStatus;
 import io.spirula.rgw.replication.ReplicationTarget;
@@ -38,8 +38,10 @@ public final class BucketReplication {
     public static CompletableFuture<Response> put(RequestContext call) {
         return call.xml(ReplicationConfiguration.ROOT)
                 .thenCompose(document -> {
-                    String target = ReplicationConfiguration.parse(document, Instant.EPOCH).target();
-                    call.require(new Right.PassedRole(new Arn("aws", "iam", "", call.caller().accountOrTenant(), "role/" + target)));
+                    String target = ReplicationConfiguration.parse(document, Instant.EPOCH)
+                            .target();
+                    call.require(new Right.PassedRole(
+                            new Arn("aws", "iam", "", call.caller().accountOrTenant(), "role/" + target)));
                     return check(call.gateway().store(), call.settings(), call.bucket(), document);
                 })
                 .thenCompose(text -> store(call, 200, text));

@@ -126,7 +126,9 @@ class BucketReplicationTest {
 
     @Test
     void noGrantLetsAnotherOwnerSendTheObjectsAway() {
-        assertThat(s3.send("PUT", "/bkt?acl", "x-amz-grant-full-control", "id=bob").status()).isEqualTo(200);
+        assertThat(s3.send("PUT", "/bkt?acl", "x-amz-grant-full-control", "id=bob")
+                        .status())
+                .isEqualTo(200);
 
         assertThat(configure("bob", "bkt", "offsite", rule("")).body()).contains("AccessDenied", "iam:PassRole");
     }
