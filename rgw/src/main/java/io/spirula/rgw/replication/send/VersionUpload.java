@@ -1,6 +1,7 @@
 package io.spirula.rgw.replication.send;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
@@ -317,7 +318,15 @@ final class VersionUpload {
                         reply,
                         TargetBucket.xml(reply, "CompleteMultipartUploadResult")
                                 .path("ETag")
-                                .text()));
+                                .text()))
+                .thenCompose(copy -> copy.etag().isEmpty() ? withEtag(copy) : completedFuture(copy));
+    }
+
+    /** Asks for the ETag of a copy, which Ceph 16 leaves out of its answer to a completion. */
+    private CompletableFuture<VersionOutline> withEtag(VersionOutline copy) {
+        return remote.head(key, copy.id())
+                .thenApply(head -> head.map(TargetBucket.Head::version)
+                        .orElseThrow(() -> new TargetException("the target does not have the completed upload")));
     }
 
     /** Aborts a multipart upload, if the id is not empty and the upload exists. */
