@@ -53,6 +53,7 @@ public enum Action {
     DELETE_OBJECT_VERSION("s3:DeleteObjectVersion", Permission.WRITE, false),
     ABORT_MULTIPART_UPLOAD("s3:AbortMultipartUpload", Permission.WRITE, false),
     RESTORE_OBJECT("s3:RestoreObject", Permission.WRITE, false),
+    TAG_RESOURCE("s3:TagResource", Permission.WRITE_ACP, false),
     BYPASS_GOVERNANCE_RETENTION("s3:BypassGovernanceRetention", Permission.WRITE_ACP, false),
     REPLICATE_OBJECT("s3:ReplicateObject", Permission.WRITE, false),
     REPLICATE_DELETE("s3:ReplicateDelete", Permission.WRITE, false),
@@ -297,7 +298,7 @@ public enum Action {
 
     /** Returns whether release 0.1 would miss this action, which the pattern matches, or fail on the pattern. */
     boolean isNewIn(String pattern, Set<Action> matches, EvaluationBudget budget) {
-        if (this == PASS_ROLE) {
+        if (this == PASS_ROLE || this == TAG_RESOURCE) {
             return matches.size() == 1;
         }
         return text.contains("OIDC")

@@ -48,7 +48,7 @@ final class UnsupportedActions {
                     PutIntelligentTieringConfiguration PutInventoryConfiguration PutJobTagging PutMetricsConfiguration
                     PutMultiRegionAccessPointPolicy PutObjectAnnotation PutObjectVersionAnnotation
                     PutStorageLensConfiguration PutStorageLensConfigurationTagging ReplicateObjectAnnotation
-                    SubmitMultiRegionAccessPointRoutes TagResource UntagResource UpdateAccessGrantsLocation
+                    SubmitMultiRegionAccessPointRoutes UntagResource UpdateAccessGrantsLocation
                     UpdateBucketMetadataAnnotationTableConfiguration UpdateBucketMetadataInventoryTableConfiguration
                     UpdateBucketMetadataJournalTableConfiguration UpdateJobPriority UpdateJobStatus
                     UpdateObjectEncryption UpdateStorageLensGroup

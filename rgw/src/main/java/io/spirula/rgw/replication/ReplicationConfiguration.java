@@ -8,7 +8,6 @@ import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.xml.XmlElement;
 import io.spirula.rgw.zone.Period;
-import io.spirula.rgw.zone.ZoneJson;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -73,8 +72,10 @@ public record ReplicationConfiguration(String target, String bucket, List<Replic
 
     /** Returns a hash of everything that decides what is sent where. Each change starts a comparison. */
     public static String fingerprint(Bucket bucket, ReplicationTarget target) {
+        // New keys do not count. A first comparison would send again what the target's lifecycle rules have removed.
         return CopyRecord.digest(
-                brief(bucket).documents() + ZoneJson.write(target).utf8());
+                List.of(brief(bucket).documents(), target.url(), target.deletesVersions(), target.allowsPlaintext())
+                        .toString());
     }
 
     /** Returns a bucket with another configuration, or without one if {@code document} is null. */

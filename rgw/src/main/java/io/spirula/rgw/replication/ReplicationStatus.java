@@ -51,7 +51,9 @@ public record ReplicationStatus(
                 configuration.bucket(),
                 !isCompared,
                 state.backlog(),
-                isUsable ? state.problem() : missingTarget(configuration),
+                !isUsable
+                        ? missingTarget(configuration)
+                        : configuration.rules().isEmpty() ? "all rules are disabled" : state.problem(),
                 state.trouble());
     }
 

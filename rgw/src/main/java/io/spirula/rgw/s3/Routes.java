@@ -9,6 +9,7 @@ import static io.spirula.rgw.policy.Action.KMS_GENERATE_DATA_KEY;
 import static io.spirula.rgw.policy.Action.LIST_MULTIPART_UPLOAD_PARTS;
 import static io.spirula.rgw.policy.Action.PUBLISH;
 import static io.spirula.rgw.policy.Action.PUT_REPLICATION_CONFIGURATION;
+import static io.spirula.rgw.policy.Action.TAG_RESOURCE;
 
 import io.spirula.rgw.iam.action.AwsQueryProtocol;
 import io.spirula.rgw.iam.action.WebIdentityAction;
@@ -124,7 +125,8 @@ final class Routes {
             PUT_BUCKET_ACL,
             PUT_BUCKET_OBJECT_LOCK_CONFIGURATION,
             PUT_BUCKET_VERSIONING,
-            PUT_BUCKET_OWNERSHIP_CONTROLS);
+            PUT_BUCKET_OWNERSHIP_CONTROLS,
+            TAG_RESOURCE);
 
     static final Route FORM = new Route(new PostObject(), UPLOAD, "post_obj");
     static final Route WEBSITE_PAGE = new Route(new GetObject(), DOWNLOAD, "get_obj");

@@ -118,6 +118,9 @@ public final class CreateBucket implements S3Operation {
         if (draft.document(Authorizer.OWNERSHIP_CONTROLS) != null) {
             call.require(needed.apply(Action.PUT_BUCKET_OWNERSHIP_CONTROLS));
         }
+        if (draft.document(BucketTagging.DOCUMENT.name()) != null) {
+            call.require(new Right.NotDeniedOnNew(Action.TAG_RESOURCE, arn));
+        }
     }
 
     private static Bucket draft(RequestContext call, AccessControlList acl) {

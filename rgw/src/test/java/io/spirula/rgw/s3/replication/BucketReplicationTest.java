@@ -93,6 +93,13 @@ class BucketReplicationTest {
     }
 
     @Test
+    void aBucketWhoseRulesAreAllDisabledIsNotCurrent() {
+        configure(rule("").replace("Enabled", "Disabled"));
+
+        assertThat(s3.send("GET", "/bkt?replicationStatus").body()).contains("\"stopped\"", "all rules are disabled");
+    }
+
+    @Test
     void onlyTheVersionsThatARuleSelectsHaveAStatus() {
         s3.send("PUT", "/bkt/docs/old");
         s3.send("PUT", "/bkt/logs/old");

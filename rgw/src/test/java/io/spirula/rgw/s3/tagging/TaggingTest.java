@@ -1,7 +1,10 @@
 package io.spirula.rgw.s3.tagging;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.iam.IdentityPolicies;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.List;
@@ -95,6 +98,21 @@ class TaggingTest {
                 "/new",
                 "<CreateBucketConfiguration><Tags>" + tag + "</Tags></CreateBucketConfiguration>");
         assertThat(s3.send("GET", "/new?tagging").body()).contains("<TagSet>" + tag);
+    }
+
+    @Test
+    void aDenyOfTagResourceStopsANewBucketWithTags() {
+        User bob = requireNonNull(s3.gateway.users().find("bob").join());
+        String policy = "{\"Statement\": {\"Effect\": \"Deny\", \"Action\": \"s3:TagResource\", \"Resource\": \"*\"}}";
+        s3.gateway
+                .users()
+                .replace(bob, IdentityPolicies.NONE.with("p", policy).storedIn(bob))
+                .join();
+        String tags =
+                "<CreateBucketConfiguration><Tags><Tag><Key>k</Key><Value/></Tag></Tags></CreateBucketConfiguration>";
+
+        assertThat(s3.sendAs("bob", "PUT", "/tagged", tags).code()).isEqualTo("AccessDenied");
+        assertThat(s3.sendAs("bob", "PUT", "/plain", "").status()).isEqualTo(200);
     }
 
     @Test
