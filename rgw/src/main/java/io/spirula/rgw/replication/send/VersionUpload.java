@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
 import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.ObjectAttributeNames;
@@ -108,13 +109,28 @@ final class VersionUpload {
             throw new TargetException("the object is encrypted, and the target has neither TLS nor --allow-plaintext");
         }
         return remote.send("POST", key, "uploads", wanted)
-                .thenCompose(reply -> abort(remote, key, uploadIn(reply)).thenRun(() -> {
-                    if (!reply.headers().has(ENCRYPTION)) {
+                .thenCompose(this::confirmsEncryption)
+                .thenAccept(isConfirmed -> {
+                    if (!isConfirmed) {
                         throw new TargetException(
                                 "the object is encrypted, and the target neither encrypts it nor has --allow-plaintext");
                     }
                     abilities.encryptions.add(wanted);
-                }));
+                });
+    }
+
+    /** Returns whether a new upload is encrypted, and aborts it. MinIO says so only in its answer to a part. */
+    private CompletableFuture<Boolean> confirmsEncryption(TargetTransport.Reply created) {
+        String upload = uploadIn(created);
+        Bytes zero = Bytes.zeros(1);
+        Map<String, String> md5 = Map.of("content-md5", ChecksumAlgorithm.MD5.base64(zero));
+        CompletableFuture<TargetTransport.Reply> answer = created.headers().has(ENCRYPTION)
+                ? completedFuture(created)
+                : remote.send("PUT", key, "partNumber=1&" + ofUpload(upload), md5, ByteSource.of(zero), zero.size());
+        return answer.handle((reply, error) -> upload)
+                .thenCompose(id -> abort(remote, key, id))
+                .thenCompose(x -> answer)
+                .thenApply(reply -> reply.headers().has(ENCRYPTION));
     }
 
     private Map<String, String> headers() {
