@@ -59,6 +59,9 @@ final class CopySearch {
 
     private int pages;
 
+    /** The time of each marked version's oldest mark. */
+    private final Map<VersionOutline, Instant> firstMarked = new HashMap<>();
+
     /** Thrown if the target has lost a copy, so that all versions of the key have to be compared. */
     static final class CopyLost extends RuntimeException {
         private static final long serialVersionUID = 1;
@@ -76,6 +79,8 @@ final class CopySearch {
         this.history = history;
         this.isWhole = isWhole;
         this.limit = limit;
+        history.marks()
+                .forEach(mark -> firstMarked.merge(mark.version(), mark.since(), (a, b) -> a.isBefore(b) ? a : b));
     }
 
     /** Corrects the records, and returns the target's current version unless it has none or a delete marker. */
@@ -250,8 +255,17 @@ final class CopySearch {
         return !hasTimeOf(here, there) && remote.delay(here, there).compareTo(MARGIN) > 0;
     }
 
+    /**
+     * Returns whether a version at the target is too old to be the copy of one here. The time of an imported version is
+     * from another clock, and may lie after that of its mark.
+     */
     private boolean isClearlyOlder(VersionOutline here, VersionOutline there) {
-        return !hasTimeOf(here, there) && remote.delay(here, there).plus(MARGIN).isNegative();
+        Duration early = Duration.between(firstMarked.getOrDefault(here, here.modified()), here.modified());
+        return !hasTimeOf(here, there)
+                && remote.delay(here, there)
+                        .plus(MARGIN)
+                        .plus(early.isPositive() ? early : Duration.ZERO)
+                        .isNegative();
     }
 
     /** Returns whether a version has been imported from another one, and so has a time of the target's clock. */
