@@ -30,7 +30,8 @@ public record CopyRecord(
 
     /**
      * The id for a delete marker that has no version of its own at the target. MinIO and Ceph 16 put no marker on top
-     * of another one, and MinIO none on a key without versions.
+     * of another one, and MinIO none on a key without versions. The earlier versions of an empty folder have this id
+     * too, because MinIO keeps only the current one.
      */
     public static final String MERGED = "(merged)";
 

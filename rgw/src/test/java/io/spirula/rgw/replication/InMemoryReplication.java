@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,9 @@ public final class InMemoryReplication {
 
     /** Returns an answer in place of the target's, or null to let the target answer. */
     public Function<TargetTransport.Call, @Nullable CompletableFuture<TargetTransport.Reply>> quirk = call -> null;
+
+    /** What the target makes of the path and the query of a request. */
+    public UnaryOperator<String> rewrite = UnaryOperator.identity();
 
     private final List<S3Fixture> gateways = new ArrayList<>(List.of(source));
 
@@ -116,10 +120,11 @@ public final class InMemoryReplication {
                 .filter(header -> !header.getKey().equalsIgnoreCase("authorization"))
                 .flatMap(header -> Stream.of(header.getKey(), header.getValue()))
                 .toArray(String[]::new);
-        Answer answer = target.sendAs(to.accessKey(), call.method(), call.target(), body.toString(), headers);
+        String path = rewrite.apply(call.target());
+        Answer answer = target.sendAs(to.accessKey(), call.method(), path, body.toString(), headers);
         if (call.method().equals("HEAD") && answer.status() == 200) { // The HTTP server would add this header.
             String data =
-                    target.sendAs(to.accessKey(), "GET", call.target(), "").body();
+                    target.sendAs(to.accessKey(), "GET", path, "").body();
             answer.headers()
                     .set("content-length", Integer.toString(Bytes.of(data).size()));
         }

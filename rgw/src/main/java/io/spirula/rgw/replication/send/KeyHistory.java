@@ -310,7 +310,8 @@ final class KeyHistory {
         long last = 0;
         for (int i = 0; i < wanted.size(); i++) {
             CopyRecord copy = copy(wanted.get(i).order());
-            if (copy == null || copy.sequence() < last) {
+            boolean isUncovered = i == wanted.size() - 1 && !wanted.get(i).outline().deleteMarker();
+            if (copy == null || copy.sequence() < last || copy.isMerged() && isUncovered) {
                 return wanted.subList(i, wanted.size());
             }
             last = copy.sequence();
@@ -335,6 +336,15 @@ final class KeyHistory {
     /** Records that a version's copy is newer at the target than all other recorded ones. */
     void recordCopy(String order, boolean isOfNull, String id, String etag, CopyRecord.Settings settings) {
         record(order, new CopyRecord(destination, ++sequence, isOfNull, id, etag, "", settings));
+    }
+
+    /** Records that the target no longer has the copy without a version id, and does not need it again. */
+    void mergeNullCopies() {
+        copies().forEach((order, copy) -> {
+            if (copy.id().equals(VersionOutline.NULL_ID)) {
+                record(order, new CopyRecord(destination, copy.sequence(), copy.isOfNull(), CopyRecord.MERGED, "", "", copy.settings()));
+            }
+        });
     }
 
     /** Records that a copy is out of order whatever happens to the older versions, before it is deleted. */

@@ -29,6 +29,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** One attempt to send the marked changes of one key: new versions, then tags and locks, then deletions. */
@@ -41,6 +42,9 @@ final class KeyReplication {
 
     /** The sort key under which a failure of the whole key is noted, which is that of a mark for a check. */
     private static final String WHOLE_KEY = "";
+
+    /** Finds what some servers change in a key: a backslash, and an empty or dotted segment. */
+    private static final Pattern UNUSUAL_NAME = Pattern.compile("\\\\|(^|/)(/|\\.\\.?(/|$))");
 
     private final BucketLink link;
     private final TargetBucket remote;
@@ -159,17 +163,18 @@ final class KeyReplication {
                 || mayDelete
                         && history.goneVersions().keySet().stream()
                                 .anyMatch(order -> isPlain() || history.copy(order) == null);
-        return isNeeded
-                ? new CopySearch(link, key, history, isWhole, limit)
-                        .run()
-                        .thenAccept(found -> current = found)
-                        // A key that the target cannot have needs no deletion there.
-                        .exceptionallyCompose(error -> Futures.cause(error) instanceof TargetException e
-                                        && e.isInvalidKey()
-                                        && history.unsent().isEmpty()
-                                ? CompletableFuture.allOf()
-                                : CompletableFuture.failedFuture(error))
-                : CompletableFuture.allOf();
+        if (!isNeeded) {
+            return CompletableFuture.allOf();
+        }
+        return (UNUSUAL_NAME.matcher(key.utf8()).find() ? VersionUpload.requireSameName(remote, key) : CompletableFuture.allOf())
+                .thenCompose(x -> new CopySearch(link, key, history, isWhole, limit).run())
+                .thenAccept(found -> current = found)
+                // A key that the target cannot have needs no deletion there.
+                .exceptionallyCompose(error -> Futures.cause(error) instanceof TargetException e
+                                && e.isInvalidKey()
+                                && history.unsent().isEmpty()
+                        ? CompletableFuture.allOf()
+                        : CompletableFuture.failedFuture(error));
     }
 
     /** Returns whether the bucket here has never had versions. */
@@ -230,11 +235,15 @@ final class KeyReplication {
     private CompletableFuture<Void> sendMarker(SourceVersion source) {
         return remote.send("DELETE", key, "", Map.of()).thenAccept(reply -> {
             String id = TargetBucket.idIn(reply);
-            boolean isMerged = current.isEmpty()
+            boolean isMerged = isFolderWithoutVersions(id)
+                    || current.isEmpty()
                     && (!reply.headers().has(TargetBucket.DELETE_MARKER) && id.equals(VersionOutline.NULL_ID)
                             || history.copies().values().stream()
                                     .anyMatch(copy -> copy.id().equals(id)));
             current = Optional.empty();
+            if (isFolderWithoutVersions(id)) {
+                history.mergeNullCopies();
+            }
             history.recordCopy(
                     source.order(),
                     source.outline().isNull(),
@@ -251,6 +260,9 @@ final class KeyReplication {
                 .run()
                 .thenAccept(copy -> {
                     current = Optional.of(copy);
+                    if (isFolderWithoutVersions(copy.id())) {
+                        history.mergeNullCopies();
+                    }
                     CopyRecord.Settings has =
                             history.upload(source.order()).isEmpty() ? settings : VersionEdit.unconfirmed(settings);
                     history.recordCopy(
@@ -258,9 +270,17 @@ final class KeyReplication {
                 });
     }
 
+    /** Returns whether a write with this id has replaced or removed an empty folder, as MinIO does in any bucket. */
+    private boolean isFolderWithoutVersions(String id) {
+        return remote.isVersioned()
+                && id.equals(VersionOutline.NULL_ID)
+                && key.utf8().endsWith("/")
+                && history.versions().stream().allMatch(version -> version.outline().size() == 0);
+    }
+
     /** Fails if the target has not made a version. The next attempt finds out what it has done. */
     private String idOfWrite(String id) {
-        if (remote.isVersioned() && id.equals(VersionOutline.NULL_ID)) {
+        if (remote.isVersioned() && id.equals(VersionOutline.NULL_ID) && !isFolderWithoutVersions(id)) {
             throw new TargetException("the target has given the copy no version id");
         }
         return id;
@@ -272,6 +292,7 @@ final class KeyReplication {
                     CopyRecord copy = history.copy(version.order());
                     return version.isWanted()
                             && copy != null
+                            && !copy.isMerged()
                             && !copy.settings().equals(version.settings());
                 })
                 .toList();

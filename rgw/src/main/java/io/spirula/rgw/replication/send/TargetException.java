@@ -8,8 +8,10 @@ import java.util.regex.Pattern;
 
 /** A failure to replicate something. The message is one line for the operator. */
 public final class TargetException extends RuntimeException {
+    static final String RENAMES_KEY = "the target would store this key under another name";
+
     private static final long serialVersionUID = 1;
-    private static final Pattern INVALID_KEY = Pattern.compile("Invalid(Object|Resource)Name|KeyTooLong");
+    private static final Pattern INVALID_KEY = Pattern.compile("Invalid(Object|Resource)Name|KeyTooLong|" + RENAMES_KEY);
 
     /** The HTTP status; 0 if the failure is not an error response. */
     private final int status;

@@ -133,6 +133,22 @@ final class VersionUpload {
                 .thenApply(reply -> reply.headers().has(ENCRYPTION));
     }
 
+    /**
+     * Fails with the status 400 unless the target keeps a key's name. MinIO stores "/a" as "a", and proxies resolve
+     * dots, so a write or a deletion would hit the copy of another key. The start of an upload tells the name.
+     */
+    static CompletableFuture<Void> requireSameName(TargetBucket remote, Bytes key) {
+        return remote.send("POST", key, "uploads", Map.of())
+                .thenCompose(reply -> abort(remote, key, uploadIn(reply)).thenRun(() -> {
+                    String name = TargetBucket.xml(reply, "InitiateMultipartUploadResult")
+                            .path("Key")
+                            .text();
+                    if (!name.equals(key.utf8())) {
+                        throw new TargetException(400, TargetException.RENAMES_KEY);
+                    }
+                }));
+    }
+
     private Map<String, String> headers() {
         Map<String, String> headers = new TreeMap<>(version.headers());
         headers.putIfAbsent("content-type", "binary/octet-stream");
