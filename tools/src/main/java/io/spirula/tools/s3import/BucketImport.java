@@ -22,6 +22,8 @@ import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.operation.DefaultOwnership;
 import io.spirula.rgw.s3.bucket.CreateBucket;
 import io.spirula.rgw.xml.XmlElement;
+import io.spirula.rgw.replication.ReplicationConfiguration;
+import io.spirula.rgw.replication.ReplicationTarget;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -79,6 +81,7 @@ final class BucketImport {
                 context.options().prefix(), isVersioned ? SourceListing.Method.VERSIONS : SourceListing.Method.OBJECTS);
         listing.requireAvailable();
         Bucket found = findOrCreate(name);
+        requireOtherThanCopy(found);
         lock.acquire(found);
         requireSameSource(found);
         if (context.source().is("MinIO")) {
@@ -111,6 +114,20 @@ final class BucketImport {
         S3Error.PERMANENT_REDIRECT.throwIf(
                 gateway.location(found).elsewhere() != null, "The bucket is in another zone group.");
         return found;
+    }
+
+    /** The copies of new versions have other ids. The import would add them here, and the gateway send them again. */
+    private void requireOtherThanCopy(Bucket found) {
+        ReplicationConfiguration replication = ReplicationConfiguration.of(found);
+        if (replication == null || !replication.bucket().equals(sourceBucket)) {
+            return;
+        }
+        ReplicationTarget target =
+                context.await(() -> ReplicationTarget.find(context.gateway().settings(), replication.target()));
+        if (target != null && target.url().equals(context.source().endpoint().toString())) {
+            throw SourceException.permanent("it is replicated to this source, so an import would duplicate its new"
+                    + " versions and bring back deleted objects; to import anyway, run 'bucket replication disable'");
+        }
     }
 
     /** A mistyped source would replace or remove the objects of an earlier import. */

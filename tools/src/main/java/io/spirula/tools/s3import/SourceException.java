@@ -2,6 +2,7 @@ package io.spirula.tools.s3import;
 
 import java.io.IOException;
 import java.security.cert.CertificateException;
+import javax.net.ssl.SSLException;
 
 /** A failure to get something from the source. The message is one line for the operator. */
 final class SourceException extends RuntimeException {
@@ -24,6 +25,9 @@ final class SourceException extends RuntimeException {
     }
 
     static SourceException of(IOException failure) {
+        if (failure instanceof SSLException && String.valueOf(failure.getMessage()).contains("unrecognized SSL message")) {
+            return permanent("the source does not speak TLS: try http://");
+        }
         boolean isUntrusted = failure.getCause() instanceof CertificateException;
         return new SourceException("cannot read from the source: " + failure, 0, !isUntrusted);
     }

@@ -13,6 +13,10 @@ import io.spirula.rgw.xml.XmlElement;
 import io.spirula.tools.rgwadmin.TestGateway.Reply;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -539,6 +543,23 @@ class ImportCommandTest {
         assertThat(run("--timeout-sec=1"))
                 .startsWith("ERROR: cannot list the buckets")
                 .endsWith("= 1");
+    }
+
+    @Test
+    void aSourceWithoutTlsIsNamedAtOnce() throws IOException {
+        try (ServerSocket plain = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Thread.startVirtualThread(() -> {
+                try (Socket client = plain.accept()) {
+                    client.getOutputStream().write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+                    client.getInputStream().readAllBytes();
+                } catch (IOException _) {
+                    // The client may reset the connection.
+                }
+            });
+            assertThat(target.admin("bucket import --uid=anna --url=https://127.0.0.1:" + plain.getLocalPort()))
+                    .contains("does not speak TLS: try http://")
+                    .endsWith("= 1");
+        }
     }
 
     @Test

@@ -86,6 +86,19 @@ class ReplicationCommandsTest {
     }
 
     @Test
+    void aBucketIsNotImportedFromItsOwnCopy() {
+        target.put("/bkt/a", "deleted here");
+        source.admin("bucket replication enable --bucket=bkt --target=offsite");
+        String command = "bucket import --uid=anna --url=" + target.url();
+
+        assertThat(source.admin(command))
+                .contains("is replicated to this source", "0 copied")
+                .endsWith("= 1");
+        source.admin("bucket replication disable --bucket=bkt");
+        assertThat(source.admin(command)).contains("1 copied").endsWith("= 0");
+    }
+
+    @Test
     void aTargetInUseIsRemovedOnlyByForce() {
         source.admin("bucket replication enable --bucket=bkt --target=offsite");
 
