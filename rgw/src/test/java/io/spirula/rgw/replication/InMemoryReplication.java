@@ -123,8 +123,7 @@ public final class InMemoryReplication {
         String path = rewrite.apply(call.target());
         Answer answer = target.sendAs(to.accessKey(), call.method(), path, body.toString(), headers);
         if (call.method().equals("HEAD") && answer.status() == 200) { // The HTTP server would add this header.
-            String data =
-                    target.sendAs(to.accessKey(), "GET", path, "").body();
+            String data = target.sendAs(to.accessKey(), "GET", path, "").body();
             answer.headers()
                     .set("content-length", Integer.toString(Bytes.of(data).size()));
         }

@@ -27,7 +27,8 @@ class ReplicatedKeyNamesTest {
     }
 
     private List<ReplicationMark> marks(String key) {
-        return new ReplicationLog(s3.gateway, s3.gateway.buckets().find("", "bkt").join())
+        return new ReplicationLog(
+                        s3.gateway, s3.gateway.buckets().find("", "bkt").join())
                 .marksOf(Bytes.of(key), 10)
                 .join();
     }

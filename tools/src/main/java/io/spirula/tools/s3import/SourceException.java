@@ -25,7 +25,8 @@ final class SourceException extends RuntimeException {
     }
 
     static SourceException of(IOException failure) {
-        if (failure instanceof SSLException && String.valueOf(failure.getMessage()).contains("unrecognized SSL message")) {
+        if (failure instanceof SSLException
+                && String.valueOf(failure.getMessage()).contains("unrecognized SSL message")) {
             return permanent("the source does not speak TLS: try http://");
         }
         boolean isUntrusted = failure.getCause() instanceof CertificateException;

@@ -310,7 +310,8 @@ final class KeyHistory {
         long last = 0;
         for (int i = 0; i < wanted.size(); i++) {
             CopyRecord copy = copy(wanted.get(i).order());
-            boolean isUncovered = i == wanted.size() - 1 && !wanted.get(i).outline().deleteMarker();
+            boolean isUncovered =
+                    i == wanted.size() - 1 && !wanted.get(i).outline().deleteMarker();
             if (copy == null || copy.sequence() < last || copy.isMerged() && isUncovered) {
                 return wanted.subList(i, wanted.size());
             }
@@ -342,7 +343,16 @@ final class KeyHistory {
     void mergeNullCopies() {
         copies().forEach((order, copy) -> {
             if (copy.id().equals(VersionOutline.NULL_ID)) {
-                record(order, new CopyRecord(destination, copy.sequence(), copy.isOfNull(), CopyRecord.MERGED, "", "", copy.settings()));
+                record(
+                        order,
+                        new CopyRecord(
+                                destination,
+                                copy.sequence(),
+                                copy.isOfNull(),
+                                CopyRecord.MERGED,
+                                "",
+                                "",
+                                copy.settings()));
             }
         });
     }

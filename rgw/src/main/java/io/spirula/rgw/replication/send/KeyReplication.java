@@ -166,7 +166,9 @@ final class KeyReplication {
         if (!isNeeded) {
             return CompletableFuture.allOf();
         }
-        return (UNUSUAL_NAME.matcher(key.utf8()).find() ? VersionUpload.requireSameName(remote, key) : CompletableFuture.allOf())
+        return (UNUSUAL_NAME.matcher(key.utf8()).find()
+                        ? VersionUpload.requireSameName(remote, key)
+                        : CompletableFuture.allOf())
                 .thenCompose(x -> new CopySearch(link, key, history, isWhole, limit).run())
                 .thenAccept(found -> current = found)
                 // A key that the target cannot have needs no deletion there.
@@ -237,9 +239,9 @@ final class KeyReplication {
             String id = TargetBucket.idIn(reply);
             boolean isMerged = isFolderWithoutVersions(id)
                     || current.isEmpty()
-                    && (!reply.headers().has(TargetBucket.DELETE_MARKER) && id.equals(VersionOutline.NULL_ID)
-                            || history.copies().values().stream()
-                                    .anyMatch(copy -> copy.id().equals(id)));
+                            && (!reply.headers().has(TargetBucket.DELETE_MARKER) && id.equals(VersionOutline.NULL_ID)
+                                    || history.copies().values().stream()
+                                            .anyMatch(copy -> copy.id().equals(id)));
             current = Optional.empty();
             if (isFolderWithoutVersions(id)) {
                 history.mergeNullCopies();
@@ -275,7 +277,8 @@ final class KeyReplication {
         return remote.isVersioned()
                 && id.equals(VersionOutline.NULL_ID)
                 && key.utf8().endsWith("/")
-                && history.versions().stream().allMatch(version -> version.outline().size() == 0);
+                && history.versions().stream()
+                        .allMatch(version -> version.outline().size() == 0);
     }
 
     /** Fails if the target has not made a version. The next attempt finds out what it has done. */

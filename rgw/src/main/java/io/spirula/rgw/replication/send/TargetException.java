@@ -11,7 +11,8 @@ public final class TargetException extends RuntimeException {
     static final String RENAMES_KEY = "the target would store this key under another name";
 
     private static final long serialVersionUID = 1;
-    private static final Pattern INVALID_KEY = Pattern.compile("Invalid(Object|Resource)Name|KeyTooLong|" + RENAMES_KEY);
+    private static final Pattern INVALID_KEY =
+            Pattern.compile("Invalid(Object|Resource)Name|KeyTooLong|" + RENAMES_KEY);
 
     /** The HTTP status; 0 if the failure is not an error response. */
     private final int status;
