@@ -81,6 +81,7 @@ final class BucketReplicator {
             Reactor reactor,
             SenderLease lease,
             TransferSlots slots,
+            UnsettledWrites unsettled,
             String configuration,
             BooleanSupplier isOpen) {
         this.link = link;
@@ -89,7 +90,7 @@ final class BucketReplicator {
         this.slots = slots;
         this.configuration = configuration;
         this.isOpen = isOpen;
-        target = new TargetAvailability(link, reactor.clock());
+        target = new TargetAvailability(link, reactor.clock(), unsettled);
         nextPassNanos = nanoTime();
         nextCountNanos = nanoTime();
         nextComparisonNanos = nanoTime();

@@ -70,7 +70,7 @@ public final class ReplicationAgent implements AutoCloseable {
         this.transport = transport;
         this.keys = keys;
         name = gateway.uniqueName();
-        unsettled = new UnsettledWrites(this::later);
+        unsettled = new UnsettledWrites(reactor.clock(), this::later);
     }
 
     /** Starts the background tasks. */
@@ -199,6 +199,7 @@ public final class ReplicationAgent implements AutoCloseable {
                     reactor,
                     lease,
                     slots.computeIfAbsent(server.name(), x -> new TransferSlots()),
+                    unsettled,
                     hash,
                     this::isOpen);
         }

@@ -15,16 +15,22 @@ final class TargetAvailability {
 
     private final BucketLink link;
     private final Clock clock;
+    private final UnsettledWrites unsettled;
     private CompletableFuture<Void> probe = CompletableFuture.allOf();
     private long probedNanos;
     private boolean isUp;
     private String problem = "";
     private long pausedUntilNanos;
 
-    /** Whether requests of another gateway, of an earlier process or from before an outage may still take effect. */
+    /** The start of the last probe that has succeeded. */
+    private long upNanos;
+
+    /** Whether requests of another gateway or of an earlier process may still take effect. */
     private boolean mustSettle;
 
-    TargetAvailability(BucketLink link, Clock clock) {
+    TargetAvailability(BucketLink link, Clock clock, UnsettledWrites unsettled) {
+        this.unsettled = unsettled;
+        upNanos = clock.nanoTime();
         this.link = link;
         this.clock = clock;
         pausedUntilNanos = clock.nanoTime();
@@ -59,10 +65,14 @@ final class TargetAvailability {
         if (probe.isDone()) {
             probedNanos = clock.nanoTime();
             probe = link.remote().probe(link.bucket().versioning()).whenComplete((x, error) -> {
-                if (error == null && mustSettle) {
-                    pausedUntilNanos = clock.nanoTime() + SETTLING.toNanos();
+                if (error == null) {
+                    // A server that has been stalled carries out the writes that it had received before.
+                    if (mustSettle || !isUp && unsettled.anySince(upNanos)) {
+                        pausedUntilNanos = clock.nanoTime() + SETTLING.toNanos();
+                    }
+                    mustSettle = false;
+                    upNanos = probedNanos;
                 }
-                mustSettle = error != null;
                 isUp = error == null;
                 problem = error == null ? "" : BackgroundTasks.reason(error);
             });

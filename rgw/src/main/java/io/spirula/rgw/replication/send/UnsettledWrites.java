@@ -1,10 +1,12 @@
 package io.spirula.rgw.replication.send;
 
+import io.spirula.common.env.Clock;
 import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.replication.ReplicationTarget;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -19,9 +21,21 @@ final class UnsettledWrites {
     /** For the URL of each object with such a write, a future that completes when the write has settled. */
     private final Map<String, CompletableFuture<?>> writes = new HashMap<>();
 
+    private final Clock clock;
+
+    /** The time at which the latest write without a clear answer has ended. */
+    private OptionalLong lastUnclearNanos = OptionalLong.empty();
+
     /** @param later runs a task after a delay */
-    UnsettledWrites(BiConsumer<Duration, Runnable> later) {
+    UnsettledWrites(Clock clock, BiConsumer<Duration, Runnable> later) {
+        this.clock = clock;
         this.later = later;
+    }
+
+    /** Returns whether a write to any target was unsettled at a time of the monotonic clock, or has been since. */
+    boolean anySince(long nanos) {
+        return lastUnclearNanos.isPresent()
+                && nanos - lastUnclearNanos.getAsLong() < TargetAvailability.SETTLING.toNanos();
     }
 
     /** Runs {@code request}, which sends {@code call}, when no write of the same object is unsettled. */
@@ -49,6 +63,7 @@ final class UnsettledWrites {
         return FutureFailures.attempt(request).whenComplete((reply, error) -> {
             // A proxy answers with a server error if it has given up on the server behind it.
             if (error != null || reply.status() >= 500 && reply.status() != 501) {
+                lastUnclearNanos = OptionalLong.of(clock.nanoTime());
                 later.accept(TargetAvailability.SETTLING, release);
             } else {
                 release.run();
