@@ -48,6 +48,7 @@ class RevocationMatrixTest {
     /** The changes that neither create nor end a credential or a grant. Tags and names only feed conditions. */
     private static final List<String> NEUTRAL = List.of(
             "DeletePolicyVersion",
+            "Principal.Unsupported", // It matches nobody.
             "TagRole",
             "UntagRole",
             "UpdateGroup",

@@ -256,8 +256,6 @@ final class KeyReplication {
     }
 
     private CompletableFuture<Void> upload(SourceVersion source, ObjectVersion version) {
-        // A continued upload has the tags and locks of its start.
-        CopyRecord.Settings settings = history.settingsOfUpload(source.order()).orElse(CopyRecord.Settings.of(version));
         return new VersionUpload(link, abilities, history, key, source, version, current)
                 .run()
                 .thenAccept(copy -> {
@@ -265,8 +263,8 @@ final class KeyReplication {
                     if (isFolderWithoutVersions(copy.id())) {
                         history.mergeNullCopies();
                     }
-                    CopyRecord.Settings has =
-                            history.upload(source.order()).isEmpty() ? settings : VersionEdit.unconfirmed(settings);
+                    // A multipart upload has the tags and locks of its start.
+                    CopyRecord.Settings has = history.settingsOfUpload(source.order()).map(VersionEdit::unconfirmed).orElse(CopyRecord.Settings.of(version));
                     history.recordCopy(
                             source.order(), source.outline().isNull(), idOfWrite(copy.id()), copy.etag(), has);
                 });

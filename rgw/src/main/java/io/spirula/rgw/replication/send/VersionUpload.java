@@ -45,6 +45,9 @@ final class VersionUpload {
     /** The size of the parts of an imported object that has none, and is too large for one request. */
     private static final long PART_BYTES = 1L << 30;
 
+    /** The settings in the record of an upload that only asks the target a question, and must not be continued. */
+    private static final CopyRecord.Settings PROBE = new CopyRecord.Settings("probe", "", "", false);
+
     private static final int PARALLEL_PARTS = 2;
 
     private final BucketLink link;
@@ -82,7 +85,7 @@ final class VersionUpload {
 
     /** Returns the copy. */
     CompletableFuture<VersionOutline> run() {
-        return requireEncryption()
+        return abortProbe().thenCompose(x -> requireEncryption())
                 .thenCompose(x -> link.objects().parts(key, version))
                 .thenCompose(parts -> parts.isEmpty() && version.size() <= GatewayStorageLayer.MAX_PUT_BYTES
                         ? put()
@@ -108,7 +111,9 @@ final class VersionUpload {
         if (!link.target().usesTls()) {
             throw new TargetException("the object is encrypted, and the target has neither TLS nor --allow-plaintext");
         }
-        return remote.send("POST", key, "uploads", wanted)
+        // The probe takes the record of the version. An earlier upload may be from a time with --allow-plaintext.
+        return abort(remote, key, history.upload(source.order()))
+                .thenCompose(x -> remote.send("POST", key, "uploads", wanted))
                 .thenCompose(this::confirmsEncryption)
                 .thenAccept(isConfirmed -> {
                     if (!isConfirmed) {
@@ -124,13 +129,21 @@ final class VersionUpload {
         String upload = uploadIn(created);
         Bytes zero = Bytes.zeros(1);
         Map<String, String> md5 = Map.of("content-md5", ChecksumAlgorithm.MD5.base64(zero));
+        history.recordUpload(source, upload, PROBE);
         CompletableFuture<TargetTransport.Reply> answer = created.headers().has(ENCRYPTION)
                 ? completedFuture(created)
-                : remote.send("PUT", key, "partNumber=1&" + ofUpload(upload), md5, ByteSource.of(zero), zero.size());
+                : history.save().thenCompose(x -> remote.send("PUT", key, "partNumber=1&" + ofUpload(upload), md5, ByteSource.of(zero), zero.size()));
         return answer.handle((reply, error) -> upload)
-                .thenCompose(id -> abort(remote, key, id))
+                .thenCompose(x -> abortProbe())
                 .thenCompose(x -> answer)
                 .thenApply(reply -> reply.headers().has(ENCRYPTION));
+    }
+
+    /** Aborts the recorded upload if it was only made to see whether the target encrypts. */
+    private CompletableFuture<Void> abortProbe() {
+        return history.settingsOfUpload(source.order()).filter(PROBE::equals).isEmpty()
+                ? CompletableFuture.allOf()
+                : abort(remote, key, history.upload(source.order())).thenRun(() -> history.record(source.order(), null));
     }
 
     /**
