@@ -401,13 +401,19 @@ final class CopySearch {
                     .filter(candidate -> gone.hasShapeOf(candidate)
                             && !isClearlyOlder(gone, candidate)
                             && !isAfterLastChange(candidate)
-                            && (gone.etag().equals(candidate.etag()) || hidesEtag && written.contains(order)));
+                            && (gone.etag().equals(candidate.etag())
+                                    || (hidesEtag || hasInheritedEtag(gone, candidate)) && written.contains(order)));
             return Stream.concat(Stream.ofNullable(byId.get(gone.id())).filter(gone::isSameAs), equal)
                     .filter(candidate -> owned.add(identity(remote, candidate.id(), candidate.etag())))
                     .findFirst()
                     .map(copy -> settingsOf(copy, "").thenCompose(settings -> adopt(order, gone, copy, settings)))
                     .orElse(CompletableFuture.allOf());
         });
+    }
+
+    /** Returns whether a version may have the ETag of a multipart object that it was copied from, and no parts. */
+    private static boolean hasInheritedEtag(VersionOutline here, VersionOutline there) {
+        return here.etag().contains("-") && !there.etag().contains("-");
     }
 
     /**

@@ -264,7 +264,9 @@ final class KeyReplication {
                         history.mergeNullCopies();
                     }
                     // A multipart upload has the tags and locks of its start.
-                    CopyRecord.Settings has = history.settingsOfUpload(source.order()).map(VersionEdit::unconfirmed).orElse(CopyRecord.Settings.of(version));
+                    CopyRecord.Settings has = history.settingsOfUpload(source.order())
+                            .map(VersionEdit::unconfirmed)
+                            .orElse(CopyRecord.Settings.of(version));
                     history.recordCopy(
                             source.order(), source.outline().isNull(), idOfWrite(copy.id()), copy.etag(), has);
                 });

@@ -85,7 +85,8 @@ final class VersionUpload {
 
     /** Returns the copy. */
     CompletableFuture<VersionOutline> run() {
-        return abortProbe().thenCompose(x -> requireEncryption())
+        return abortProbe()
+                .thenCompose(x -> requireEncryption())
                 .thenCompose(x -> link.objects().parts(key, version))
                 .thenCompose(parts -> parts.isEmpty() && version.size() <= GatewayStorageLayer.MAX_PUT_BYTES
                         ? put()
@@ -132,7 +133,9 @@ final class VersionUpload {
         history.recordUpload(source, upload, PROBE);
         CompletableFuture<TargetTransport.Reply> answer = created.headers().has(ENCRYPTION)
                 ? completedFuture(created)
-                : history.save().thenCompose(x -> remote.send("PUT", key, "partNumber=1&" + ofUpload(upload), md5, ByteSource.of(zero), zero.size()));
+                : history.save()
+                        .thenCompose(x -> remote.send(
+                                "PUT", key, "partNumber=1&" + ofUpload(upload), md5, ByteSource.of(zero), zero.size()));
         return answer.handle((reply, error) -> upload)
                 .thenCompose(x -> abortProbe())
                 .thenCompose(x -> answer)
@@ -143,7 +146,8 @@ final class VersionUpload {
     private CompletableFuture<Void> abortProbe() {
         return history.settingsOfUpload(source.order()).filter(PROBE::equals).isEmpty()
                 ? CompletableFuture.allOf()
-                : abort(remote, key, history.upload(source.order())).thenRun(() -> history.record(source.order(), null));
+                : abort(remote, key, history.upload(source.order()))
+                        .thenRun(() -> history.record(source.order(), null));
     }
 
     /**
