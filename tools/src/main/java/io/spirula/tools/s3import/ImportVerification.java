@@ -43,11 +43,11 @@ final class ImportVerification {
     }
 
     private synchronized void add(SourceVersion version, int sign) {
+        // Not all listings have the ETag, which the copy has been checked against.
         String facts = String.join(
                 "\n",
                 version.key(),
                 version.targetId(),
-                version.etag(),
                 version.deleteMarker() + " " + version.size() + " "
                         + version.modified().toEpochMilli());
         int slot = slot(version);

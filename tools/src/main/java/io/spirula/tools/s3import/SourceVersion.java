@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * A version or a delete marker as the source lists it.
  *
  * @param id the version's id at the source; empty in a bucket without versioning
- * @param etag the entity tag without quotes; empty for a delete marker
+ * @param etag the entity tag without quotes; empty for a delete marker, and if the listing lacks it. Ceph 16 lists no
+ *     ETag for an object whose tags have been removed.
  */
 record SourceVersion(
         String key, String id, boolean deleteMarker, boolean isLatest, Instant modified, long size, String etag) {
@@ -53,18 +54,26 @@ record SourceVersion(
                 && stored.deleteMarker() == deleteMarker
                 && stored.modified().equals(modified)
                 && stored.size() == size
-                && stored.etag().equals(etag);
+                && mayHaveEtag(stored.etag());
     }
 
     /** Compares the data alone, because the times in two kinds of listings may differ in their precision. */
     boolean hasData(long otherSize, String otherEtag) {
-        return size == otherSize && etag.equals(otherEtag);
+        return size == otherSize && mayHaveEtag(otherEtag);
+    }
+
+    private boolean mayHaveEtag(String other) {
+        return etag.equals(other) || etag.isEmpty() && !deleteMarker;
+    }
+
+    SourceVersion withEtag(String other) {
+        return new SourceVersion(key, id, deleteMarker, isLatest, modified, size, other);
     }
 
     /** Returns the headers that make a request fail if the version has been replaced since it was listed. */
     Map<String, String> conditions() {
         // Other versions cannot change, and SeaweedFS would compare with the current one.
-        return isNull() ? Map.of("if-match", XmlResponses.quoted(etag)) : Map.of();
+        return isNull() && !etag.isEmpty() ? Map.of("if-match", XmlResponses.quoted(etag)) : Map.of();
     }
 
     /** Returns the path and the query of a request for this version. */

@@ -80,12 +80,21 @@ final class VersionCopy {
         this.sourceBucket = sourceBucket;
         this.bucket = bucket;
         source = context.source();
-        version = planned.source();
+        version = withEtag(source, sourceBucket, planned.source());
         key = Bytes.of(version.key());
         objects = context.gateway()
                 .objects(bucket, NotificationEventCause.NONE, context.options().owner())
                 .importing(new BucketObjects.Origin(
                         planned.order(), version.isNull(), version.deleteMarker(), version.modified()));
+    }
+
+    /** Asks the source for the ETag of an object that it has listed without one. */
+    private static SourceVersion withEtag(SourceServer source, String bucket, SourceVersion listed) {
+        return listed.deleteMarker() || !listed.etag().isEmpty()
+                ? listed
+                : listed.withEtag(source.head(listed.target(bucket), Map.of())
+                        .get("etag", "")
+                        .replace("\"", ""));
     }
 
     void run() {

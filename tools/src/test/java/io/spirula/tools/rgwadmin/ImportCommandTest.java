@@ -152,6 +152,15 @@ class ImportCommandTest {
         assertImportsEqually("0 copied, 0 updated, 4 unchanged");
     }
 
+    /** Ceph 16.2.15 does this after the removal of an object's tags. */
+    @Test
+    void anObjectThatIsListedWithoutItsEtagKeepsIt() {
+        source.put("/bkt/a", "data");
+        alter("prefix=", reply -> reply.with(reply.body().replaceAll("<ETag>[^<]*", "<ETag>")));
+        assertImportsEqually("1 copied");
+        assertImportsEqually("0 copied, 0 updated, 1 unchanged");
+    }
+
     /** Reported in rclone issue 56: the ETag of a multipart object is no MD5 of its data. */
     @Test
     void aMultipartObjectKeepsItsPartsAndItsEtag() {
