@@ -179,8 +179,12 @@ final class BucketReplicator {
                     if (comparison.after() != null) {
                         start("compare the target with", nextComparisonNanos, this::compare);
                     }
-                    start("read the sync log of", nextPassNanos, this::sendMarkedKeys);
+                    startPass(nextPassNanos);
                 }));
+    }
+
+    private void startPass(long notBeforeNanos) {
+        start("read the sync log of", notBeforeNanos, this::sendMarkedKeys);
     }
 
     /** Starts a task, unless it is running or its time has not come. */
@@ -256,6 +260,7 @@ final class BucketReplicator {
                             }
                             comparison = comparison.at(last.get());
                             comparisonProblem = "";
+                            startPass(step == 1 ? nanoTime() : nextPassNanos);
                             return step < STEPS_OF_A_TURN ? LoopStep.next(step + 1) : LoopStep.last(true);
                         }));
     }
@@ -265,6 +270,7 @@ final class BucketReplicator {
         return link.log().table().flushSummary().thenCompose(x -> count()).thenRun(() -> {
             comparison = comparison.at(null);
             comparisonProblem = "";
+            startPass(nanoTime());
         });
     }
 
