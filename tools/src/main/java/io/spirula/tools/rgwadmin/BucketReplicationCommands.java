@@ -177,9 +177,11 @@ final class BucketReplicationCommands {
         session.out()
                 .println(bucket.qualifiedName() + ": " + versions + " versions, "
                         + Stream.of(ReplicaVerifier.Kind.values())
+                                .filter(kind -> kind != ReplicaVerifier.Kind.UNLISTED || counts.containsKey(kind))
                                 .map(kind -> counts.getOrDefault(kind, 0L) + " " + name(kind))
                                 .collect(Collectors.joining(", ")));
-        if (counts.keySet().stream().anyMatch(kind -> kind != ReplicaVerifier.Kind.EXTRA)) {
+        if (counts.keySet().stream()
+                .anyMatch(kind -> kind != ReplicaVerifier.Kind.EXTRA && kind != ReplicaVerifier.Kind.UNLISTED)) {
             throw new AdminCommandFailed(1, "");
         }
     }

@@ -124,5 +124,9 @@ class ReplicationGuideTest {
         run(String.join("", page.blocks("Replicate a bucket")));
         awaitCurrent();
         assertThat(versions("other/photos-copy")).isEqualTo(versions);
+
+        run("mc cp small here/photos/a/hidden");
+        awaitCurrent();
+        assertThat(run(page.blocks("Check the copy").getLast())).contains("unlisted: a/hidden", "1 unlisted");
     }
 }

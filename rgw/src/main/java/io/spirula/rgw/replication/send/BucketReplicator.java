@@ -68,6 +68,9 @@ final class BucketReplicator {
     /** The time before which failed changes are tried again at once, because something has changed since. */
     private Instant retryBefore = Instant.MIN;
 
+    /** Whether a pass has left out a huge key, because others of its kind had the slots. */
+    private boolean hasSkippedKey;
+
     private long nextPassNanos;
     private long nextCountNanos;
     private long nextComparisonNanos;
@@ -331,9 +334,15 @@ final class BucketReplicator {
                         .start(taskName("replicate a key of"), () -> whileActive(() -> replicate(key)), () -> {
                             inFlight.remove(key);
                             slots.release(bytes);
+                            if (hasSkippedKey && TransferSlots.isHuge(bytes)) {
+                                hasSkippedKey = false;
+                                startPass(nanoTime());
+                            }
                         });
             } else if (hasSlots) {
                 slots.release(bytes);
+            } else {
+                hasSkippedKey = true;
             }
             return canSend();
         });

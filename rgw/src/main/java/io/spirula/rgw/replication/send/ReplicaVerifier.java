@@ -46,7 +46,9 @@ public final class ReplicaVerifier {
         /** A change of the key waits to be sent, so the key was not compared. */
         PENDING,
         /** The target has a version that this bucket has not, such as one whose deletion was not replicated. */
-        EXTRA
+        EXTRA,
+        /** The target returns the copy, but leaves it out of its listings, so that an import would not find it. */
+        UNLISTED
     }
 
     /**
@@ -157,7 +159,18 @@ public final class ReplicaVerifier {
                                     version,
                                     copy,
                                     place == null ? null : pair.listed().get(place));
-                    return finding.thenAccept(result -> result.ifPresent(found::add));
+                    boolean isUnlisted = place == null
+                            && copy != null
+                            && !copy.isMerged()
+                            && !version.outline().deleteMarker();
+                    return finding.thenAccept(result -> result.or(() -> isUnlisted
+                                    ? Optional.of(new Finding(
+                                            Kind.UNLISTED,
+                                            name,
+                                            version.outline().id(),
+                                            "a restore has to copy it by name"))
+                                    : Optional.empty())
+                            .ifPresent(found::add));
                 })
                 .thenApply(x -> {
                     Set<Integer> owned = new HashSet<>(matched);

@@ -29,7 +29,7 @@ final class TransferSlots {
 
     /** Waits for the slots of a key with this much to send. Returns false at once if it has to come back later. */
     CompletableFuture<Boolean> acquire(long bytes) {
-        if (bytes >= HUGE_BYTES) {
+        if (isHuge(bytes)) {
             if (huge == MAX_HUGE) {
                 return completedFuture(false);
             }
@@ -42,7 +42,7 @@ final class TransferSlots {
     }
 
     void release(long bytes) {
-        huge -= bytes >= HUGE_BYTES ? 1 : 0;
+        huge -= isHuge(bytes) ? 1 : 0;
         free += weight(bytes);
         grant();
     }
@@ -58,6 +58,10 @@ final class TransferSlots {
             next.turn.complete(true);
         }
         isGranting = false;
+    }
+
+    static boolean isHuge(long bytes) {
+        return bytes >= HUGE_BYTES;
     }
 
     private static int weight(long bytes) {
