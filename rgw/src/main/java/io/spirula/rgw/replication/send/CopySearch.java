@@ -62,6 +62,9 @@ final class CopySearch {
     /** The time of each marked version's oldest mark. */
     private final Map<VersionOutline, Instant> firstMarked = new HashMap<>();
 
+    /** Whether the target has said that its current version is a delete marker, which may hide copies. */
+    private boolean isMarkerCurrent;
+
     /** Thrown if the target has lost a copy, so that all versions of the key have to be compared. */
     static final class CopyLost extends RuntimeException {
         private static final long serialVersionUID = 1;
@@ -85,7 +88,7 @@ final class CopySearch {
 
     /** Corrects the records, and returns the target's current version unless it has none or a delete marker. */
     CompletableFuture<Optional<VersionOutline>> run() {
-        return remote.head(key).thenCompose(head -> {
+        return remote.head(key, "", () -> isMarkerCurrent = true).thenCompose(head -> {
             Optional<VersionOutline> current = head.map(TargetBucket.Head::version);
             CompletableFuture<Void> read = needsListing(current) ? list() : CompletableFuture.allOf();
             return read.thenCompose(x -> {
@@ -119,6 +122,7 @@ final class CopySearch {
         }
         return Stream.concat(unsent.stream().map(SourceVersion::outline), gone.values().stream())
                         .anyMatch(VersionOutline::deleteMarker)
+                || isMarkerCurrent
                 || unsent.size() > 1
                 || history.lastSent() != null;
     }

@@ -131,7 +131,18 @@ public final class TargetBucket {
 
     /** Returns a version that is no delete marker, or the current one if {@code id} is empty. */
     CompletableFuture<Optional<Head>> head(Bytes key, String id) {
-        return send("HEAD", key, ofVersion(id), Map.of())
+        return head(key, id, () -> {});
+    }
+
+    /** Like {@link #head(Bytes, String)}, and runs {@code ifMarker} if the target says that it has a delete marker. */
+    CompletableFuture<Optional<Head>> head(Bytes key, String id, Runnable ifMarker) {
+        return exchange("HEAD", key, ofVersion(id), Map.of(), ByteSource.EMPTY, 0, null)
+                .thenApply(reply -> {
+                    if ("true".equals(reply.headers().get(DELETE_MARKER))) {
+                        ifMarker.run();
+                    }
+                    return checked(reply);
+                })
                 // The answer to a HEAD has no body, so only a GET tells the reason.
                 .exceptionallyCompose(error -> Futures.cause(error) instanceof TargetException e && e.status() == 400
                         ? send("GET", key, ofVersion(id), Map.of("range", "bytes=0-0"))
