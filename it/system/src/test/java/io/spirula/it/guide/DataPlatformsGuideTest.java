@@ -45,7 +45,7 @@ class DataPlatformsGuideTest {
             export PATH=/tmp/bin:$PATH VAULT_ADDR=http://127.0.0.1:$((P + 10)) VAULT_TOKEN=root
             export RGW_ACCESS_KEY=root RGW_SECRET_KEY=root-secret XDG_STATE_HOME=/tmp/state
             export SPIRULA_JAVA_OPTS=-XX:TieredStopAtLevel=1
-            start() { "${@:2}" > $1.log 2>&1 & echo $! > $1.pid; }
+            start() { : > $1.log; "${@:2}" > $1.log 2>&1 & echo $! > $1.pid; }
             """;
 
     private final int port = FreePorts.row(16);

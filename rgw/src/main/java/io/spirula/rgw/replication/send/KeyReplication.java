@@ -151,6 +151,11 @@ final class KeyReplication {
         history.unsent().forEach(version -> failures.put(version.order(), reason));
         edited().forEach(version -> failures.put(version.order(), reason));
         history.goneVersions().keySet().forEach(order -> failures.put(order, reason));
+        if (!history.obsoleteRecords().isEmpty()) { // Only the mark of a null version leads to the one it has replaced.
+            history.marks().stream()
+                    .filter(mark -> mark.version().isNull())
+                    .forEach(mark -> failures.put(mark.order(), reason));
+        }
         if (history.isChecked()) {
             failures.put(WHOLE_KEY, reason);
         }
