@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag(Tier.CI)
 class BucketReplicationRunTest {
     static LongStream seeds() {
-        return LongStream.of(1, 11, 14, 25, 26, 27, 5086, 5227, 7553);
+        return LongStream.of(1, 11, 14, 25, 26, 27, 5086, 5227, 7553, 7811);
     }
 
     @ParameterizedTest

@@ -69,6 +69,7 @@ final class KeyHistory {
     private final Map<String, Bytes> stored = new HashMap<>();
 
     private final Deque<RowCompareAndSet> unsaved = new ArrayDeque<>();
+    private CompletableFuture<Void> saved = CompletableFuture.allOf();
     private long sequence;
 
     private record Place(long sequence, String order) {}
@@ -411,8 +412,16 @@ final class KeyHistory {
         return unsaved.getLast();
     }
 
-    /** Stores the changes. Fails with {@link VersionReplacedException} if another attempt has come between. */
+    /**
+     * Stores the changes. Fails with {@link VersionReplacedException} if another attempt has come between. After any
+     * failure, all later calls fail, too: otherwise the marks of the lost changes would be removed.
+     */
     CompletableFuture<Void> save() {
+        saved = saved.thenCompose(x -> commitChanges());
+        return saved;
+    }
+
+    private CompletableFuture<Void> commitChanges() {
         return AsyncLoop.whileTrue(() -> unsaved.isEmpty()
                 ? completedFuture(false)
                 : link.log().table().commit(unsaved.remove()).thenApply(held -> {
