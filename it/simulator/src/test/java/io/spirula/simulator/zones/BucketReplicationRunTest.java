@@ -27,6 +27,12 @@ class BucketReplicationRunTest {
         assertThat(BucketReplicationRun.of(3, 2, false)).contains("requests");
     }
 
+    /** In this run, the store fails to remove the record of a deleted copy. */
+    @Test
+    void aMarkStaysIfItsRecordCouldNotBeChanged() {
+        assertThat(BucketReplicationRun.of(20077, 2, false)).contains("flaky store");
+    }
+
     @Test
     void aSeedIsTheSameRunEachTime() {
         assertThat(BucketReplicationRun.of(4, 1, false)).isEqualTo(BucketReplicationRun.of(4, 1, false));

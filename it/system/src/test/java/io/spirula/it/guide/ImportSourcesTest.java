@@ -11,6 +11,8 @@ import io.spirula.it.tier.SystemTest;
 import io.spirula.testing.rados.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,12 +35,14 @@ class ImportSourcesTest {
         Prerequisites.installed("curl", "curl");
         new Shell(Map.of("BIN", VstartCluster.BIN.toString(), "SOURCE_CONF", conf.toString()))
                 .run(
-                        "bash",
-                        "src/test/resources/import-sources.sh",
-                        source,
-                        program.toString(),
-                        temp.toString(),
-                        Integer.toString(FreePorts.row(9)))
+                        List.of(
+                                "bash",
+                                "src/test/resources/import-sources.sh",
+                                source,
+                                program.toString(),
+                                temp.toString(),
+                                Integer.toString(FreePorts.row(9))),
+                        Duration.ofMinutes(10))
                 .ok();
     }
 
