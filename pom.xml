@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.spirula</groupId>
   <artifactId>spirula</artifactId>
-  <version>0.1.0</version>
+  <version>0.2.0</version>
   <packaging>pom</packaging>
   <name>Spirula</name>
   <description>A Ceph cluster written in Java.</description>
@@ -50,7 +50,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The date of the release. A fixed time makes the jars reproducible. -->
-    <project.build.outputTimestamp>2026-12-31T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-04T00:00:00Z</project.build.outputTimestamp>
     <!-- Libraries that applications embed (crush, common, librados) override this with 21. -->
     <maven.compiler.release>25</maven.compiler.release>
     <!-- Selects a toolchain even if Maven itself runs on JDK 25, because the java on the PATH may be older. -->

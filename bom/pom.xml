@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.spirula</groupId>
   <artifactId>spirula-bom</artifactId>
-  <version>0.1.0</version>
+  <version>0.2.0</version>
   <packaging>pom</packaging>
   <name>Spirula BOM</name>
   <description>The versions of Spirula's artifacts, to import in dependencyManagement.</description>

@@ -10,7 +10,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>
-    <spirula.version>0.1.0</spirula.version>
+    <spirula.version>0.2.0</spirula.version>
     <junit.version>5.14.4</junit.version>
   </properties>
 

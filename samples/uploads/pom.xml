@@ -16,7 +16,7 @@
 
   <properties>
     <java.version>25</java.version>
-    <spirula.version>0.1.0</spirula.version>
+    <spirula.version>0.2.0</spirula.version>
   </properties>
 
   <dependencyManagement>

@@ -20,7 +20,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>21</maven.compiler.release>
     <argLine>-XX:TieredStopAtLevel=1</argLine>
-    <spirula.version>0.1.0</spirula.version>
+    <spirula.version>0.2.0</spirula.version>
     <junit.version>5.10.5</junit.version>
   </properties>
 

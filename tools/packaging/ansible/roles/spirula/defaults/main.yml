@@ -1,5 +1,5 @@
 # The Debian package, on the machine that runs Ansible. It has no default.
-# spirula_package: /srv/spirula_0.1.0_amd64.deb
+# spirula_package: /srv/spirula_0.2.0_amd64.deb
 
 # The defaults below follow the variables and groups of ceph-ansible, so that its inventories work.
 
