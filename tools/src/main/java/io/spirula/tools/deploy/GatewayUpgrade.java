@@ -54,7 +54,7 @@ record GatewayUpgrade(Deployment deployment) {
         if (format.isPresent() && format.get().compareTo(release.gatewayFormat()) > 0) {
             throw new DeployException("version " + release.version() + " can't open the S3 gateway's store, which has"
                     + " format " + format.get()
-                    + ", so nothing was changed: see 'Going back' in docs/operate/operations.md");
+                    + ", so nothing was changed: see 'Going back' in docs/operate/upgrade.md");
         }
     }
 

@@ -88,7 +88,7 @@ final class HostDiagnosis {
                     warn("another program listens at port " + value + ", which a monitor needs: 'ss -tlnp' shows it");
                 case "shared-user" ->
                     warn("the gateway " + value + " runs as the user ceph, and can read the other daemons' stores:"
-                            + " see 'Moving to the safer defaults' in docs/operate/operations.md");
+                            + " see 'Moving to the safer defaults' in docs/operate/upgrade.md");
                 case "conf" -> conf.append(line.substring("conf".length())).append('\n');
                 default -> {}
             }

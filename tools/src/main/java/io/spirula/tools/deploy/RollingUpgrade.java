@@ -81,7 +81,7 @@ record RollingUpgrade(Deployment deployment, Duration timeout, boolean interrupt
             if (!release.formats().contains(format)) {
                 throw new DeployException("version " + release.version() + " can't open the store of osd." + osd
                         + " on " + name + ", which has format " + format + ", so nothing was changed: see"
-                        + " 'Going back' in docs/operate/operations.md");
+                        + " 'Going back' in docs/operate/upgrade.md");
             }
         });
         return installed;
