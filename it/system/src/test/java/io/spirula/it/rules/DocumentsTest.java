@@ -60,7 +60,8 @@ class DocumentsTest {
     @Test
     void theIndexListsEveryPageOnce() throws IOException {
         List<Path> listed = prose(INDEX).stream()
-                .flatMap(line -> line.links().stream())
+                .filter(line -> line.text.startsWith("| ["))
+                .map(row -> row.links().getFirst())
                 .map(link -> DOCS.resolve(link).normalize())
                 .filter(page -> page.startsWith(DOCS))
                 .toList();
