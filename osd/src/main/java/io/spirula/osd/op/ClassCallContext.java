@@ -45,7 +45,7 @@ final class ClassCallContext implements ClassMethodContext {
     private final OpExecution x;
     private final ClassMethod method;
     private final ClassMethodLimits budget;
-    private final long started;
+    private final ClassMethodTimer timer;
     private int reads;
     private int writes;
     private long usedBytes;
@@ -56,7 +56,7 @@ final class ClassCallContext implements ClassMethodContext {
         this.x = x;
         this.method = method;
         budget = x.environment.classes().budget();
-        started = x.callsStartedNanos();
+        timer = x.callTimer();
     }
 
     /** Returns whether the method has to run again, because it waits for data from the disk. */
@@ -122,7 +122,7 @@ final class ClassCallContext implements ClassMethodContext {
 
     @Override
     public void checkTime() {
-        if (x.environment.clock().nanoTime() - started > budget.time().toNanos()) {
+        if (timer.checkExpired()) {
             throw violated("runs for more than " + budget.time());
         }
     }

@@ -137,8 +137,7 @@ public final class OpExecution {
     /** The number of checksums computed so far. */
     long checksums;
 
-    private boolean hasCalled;
-    private long callsStartedNanos;
+    private @Nullable ClassMethodTimer callTimer;
 
     /** The result of one operation: Ceph's rval and outdata. */
     public record OpResult(int code, Bytes output) {
@@ -471,15 +470,15 @@ public final class OpExecution {
     }
 
     /**
-     * Returns the time from which the time limit of class methods counts. All class methods that the request runs
-     * without waiting in between share one limit, so this is the start of the first of them.
+     * Returns the timer of class methods. All class methods that the request runs without waiting in between share one
+     * limit, so the timer starts with the first of them.
      */
-    long callsStartedNanos() {
-        if (!hasCalled) {
-            hasCalled = true;
-            callsStartedNanos = environment.clock().nanoTime();
+    ClassMethodTimer callTimer() {
+        if (callTimer == null) {
+            callTimer = new ClassMethodTimer(
+                    environment.clock(), environment.classes().budget().time());
         }
-        return callsStartedNanos;
+        return callTimer;
     }
 
     /** Marks the op vector as a change that users see, which raises the object's user version. */
@@ -672,7 +671,7 @@ public final class OpExecution {
 
     /** Executes the remaining operations. Returns false if one has to wait for its data. */
     private boolean execute() {
-        hasCalled = false;
+        callTimer = null;
         while (next < operations.size()) {
             ObjectOp op = normalized(operations.get(next));
             if ((next >= PLAIN_MAX || !PLAIN.contains(op.op())) && !mayProceed()) {

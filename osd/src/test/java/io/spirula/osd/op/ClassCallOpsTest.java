@@ -185,12 +185,29 @@ class ClassCallOpsTest {
     void aMethodThatTakesTooLongFailsAtItsNextAccess() {
         SingleObjectFixture[] object = new SingleObjectFixture[1];
         object[0] = with(Set.of(READ), (o, input) -> {
-            object[0].passed = object[0].passed.plusMillis(input.isEmpty() ? 1000 : 1001);
+            for (int millis = input.isEmpty() ? 1000 : 1001; millis > 0; millis--) {
+                o.checkTime();
+                object[0].passed = object[0].passed.plusMillis(1);
+            }
             o.attribute(NAME);
             return Result.OK;
         });
         assertThat(object[0].result(run(""))).isZero();
         assertThat(object[0].result(run("slow"))).isEqualTo(-Errno.EIO);
+    }
+
+    @Test
+    void aPauseOfTheProcessDoesNotFailAMethod() {
+        SingleObjectFixture[] object = new SingleObjectFixture[1];
+        object[0] = with(Set.of(READ), (o, input) -> {
+            object[0].passed = object[0].passed.plusSeconds(15);
+            o.attribute(NAME);
+            return Result.OK;
+        });
+        assertThat(object[0].run(run(""), run("")).result()).isZero();
+        assertThat(object[0].run(run(""), run(""), run(""), run(""), run("")).result())
+                .as("methods that are slow each time")
+                .isEqualTo(-Errno.EIO);
     }
 
     @Test
