@@ -1,5 +1,7 @@
 package io.spirula.mds.caps;
 
+import static java.util.Objects.requireNonNull;
+
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.env.Reactor;
@@ -67,11 +69,8 @@ public final class QuiesceLocks {
      * files lie below it.
      */
     public static Inode scopeOf(Inode directory) {
-        Inode at = directory;
-        while (at.parent() != null && !at.isSubvolume()) {
-            at = at.parent();
-        }
-        return at;
+        Inode subvolume = directory.subvolume();
+        return subvolume != null ? subvolume : requireNonNull(Inode.nearest(directory, at -> at.parent() == null));
     }
 
     /**

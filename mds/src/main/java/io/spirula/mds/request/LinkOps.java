@@ -24,8 +24,7 @@ final class LinkOps {
         ErrnoException.unless(!inode.attributes().isDirectory(), Errno.EPERM);
         ErrnoException.unless(!inode.isDeleted(), Errno.ENOENT);
         ErrnoException.unless(inode.links().size() < MAX_LINKS, Errno.EMLINK);
-        ErrnoException.unless(
-                VirtualXattrs.subvolumeOf(inode) == VirtualXattrs.subvolumeOf(target.directory()), Errno.EXDEV);
+        ErrnoException.unless(inode.subvolume() == target.directory().subvolume(), Errno.EXDEV);
         requireOneSubtree(request, inode, target.directory());
         request.awaitThaw(target.directory());
         CreateOps.lockNewName(request, target);
@@ -66,7 +65,7 @@ final class LinkOps {
             ErrnoException.unless(CreateOps.fitsBelow(request, to, inode.branchBytes()), Errno.ENAMETOOLONG);
         }
 
-        ErrnoException.unless(VirtualXattrs.subvolumeOf(from) == VirtualXattrs.subvolumeOf(to), Errno.EXDEV);
+        ErrnoException.unless(from.subvolume() == to.subvolume(), Errno.EXDEV);
         ErrnoException.unless(inode.links().contains(source.link()), Errno.EIO);
         if (from != to) {
             requireOneSubtree(request, from, to);

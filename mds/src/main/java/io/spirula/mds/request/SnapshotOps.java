@@ -94,7 +94,7 @@ final class SnapshotOps {
         Inode directory = directory(request);
         Bytes name = newName(request, directory);
         SnapshotTable snapshots = request.tree.snapshots();
-        Inode subvolume = VirtualXattrs.subvolumeOf(directory);
+        Inode subvolume = directory.subvolume();
         ErrnoException.unless(
                 cluster.mdsMap().has(MdsMap.ALLOW_SNAPS) && (subvolume == null || subvolume == directory), Errno.EPERM);
         ErrnoException.unless(

@@ -137,8 +137,8 @@ final class VirtualXattrs {
             }
             default -> {
                 boolean on = VirtualXattrParser.bool(value);
-                ErrnoException.unless(
-                        !on || !name.equals(SUBVOLUME) || subvolumeOf(inode.parent()) == null, Errno.EINVAL);
+                boolean addsMark = on && name.equals(SUBVOLUME) && !inode.isSubvolume();
+                ErrnoException.unless(!addsMark || inode.subvolume() == null, Errno.EINVAL);
                 yield on ? "1" : "0";
             }
         };
@@ -166,11 +166,6 @@ final class VirtualXattrs {
             throw new ErrnoException(Errno.EOPNOTSUPP);
         }
         request.requireRankZero();
-    }
-
-    /** Returns the root of the subvolume that an inode is in, or null. */
-    static @Nullable Inode subvolumeOf(@Nullable Inode inode) {
-        return Inode.nearest(inode, Inode::isSubvolume);
     }
 
     private static Quota quota(Quota old, String name, String value) {

@@ -416,9 +416,22 @@ public final class Inode implements Journal.Journalable {
         return ino == FilePath.ROOT_INO;
     }
 
-    /** Returns whether this is the root of a subvolume, whose border no new link and no rename crosses. */
+    /** Returns whether this directory is marked as the root of a {@linkplain #subvolume subvolume}. */
     public boolean isSubvolume() {
         return attributes.policies().containsKey(SUBVOLUME);
+    }
+
+    /**
+     * Returns the root of the subvolume that contains this inode, or null. No new link and no rename crosses its
+     * border, and only the root takes snapshots. If marks are nested, the outermost one counts. Ceph:
+     * SnapRealm::get_subvolume_ino.
+     */
+    public @Nullable Inode subvolume() {
+        Inode outermost = null;
+        for (Inode at = this; at != null; at = at.parent) {
+            outermost = at.isSubvolume() ? at : outermost;
+        }
+        return outermost;
     }
 
     /**
@@ -435,7 +448,7 @@ public final class Inode implements Journal.Journalable {
         return isCrossed || nearest(this, at -> at.inherited.hasMoved()) != null;
     }
 
-    /** Returns whether this is the root of a subvolume whose border no hard link crosses, now or later. */
+    /** Returns whether this is the root of a subvolume whose border no hard link crosses. */
     public boolean isIsolatedSubvolume() {
         return !isCrossed && isSubvolume();
     }

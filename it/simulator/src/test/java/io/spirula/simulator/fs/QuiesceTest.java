@@ -110,6 +110,18 @@ class QuiesceTest {
     }
 
     @Test
+    void aFileIsPausedIfItsOtherNameIsInTheOuterOfTwoNestedSubvolumes() {
+        set("g", "ceph.dir.subvolume", "1");
+        call(other, MdsOp.MKNOD, MAKE, "g/linked", "");
+        call(other, MdsOp.LINK, RequestArgs.NONE, DATA + "/link", "g/linked");
+        ClientCache.CachedInode linked = write("g/linked");
+
+        assertThat(await(quiesce()).result()).isZero();
+
+        assertThat(linked.caps & ANY_WRITE).isZero();
+    }
+
+    @Test
     void theDirectoriesAboveKeepTheirNamesAndTheManagerDoesNotWait() {
         var manager = new SimCephFsClient(cluster, 2);
         manager.metadata.put(ClientSession.NO_QUIESCE_WAIT, "true");
