@@ -10,7 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 
 /**
- * Lets a library that is given only an {@link IoCtx}, such as rbd, share the threads and settings of its client.
+ * Exposes the threads and settings of a client to a library that is given only an {@link IoCtx}, such as rbd.
  *
  * <p>This class is not part of the public API, and may change in any release.
  *

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** What a server's threads share: its membership, its session with the monitors, and the disks that it has found. */
+/**
+ * The state that a server's threads share: its membership, its session with the monitors, and the disks that it has
+ * found.
+ */
 final class ClusterLink {
     /** The directories by the numbers of their OSDs. A number has at most one. */
     private final Map<Integer, DiskDirectory> present = new ConcurrentHashMap<>();

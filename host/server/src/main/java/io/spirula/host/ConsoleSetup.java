@@ -29,7 +29,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the S3 root log in to the manager's console with its keys, and gives the console the gateway and its
+ * Creates the S3 root's login to the manager's console, with the root's keys, and gives the console the gateway and its
  * certificate. While the active manager is elsewhere, the console's port of this server forwards to it.
  */
 final class ConsoleSetup {

@@ -237,7 +237,7 @@ final class RunningHost {
         Supervisor.stop(agents.stream().flatMap(DiskAgent::monitor).toList(), STOP_STEP);
     }
 
-    /** Lets a new start within this process take the disks and the ports. */
+    /** Releases the disks and the ports for a new start within this process. */
     void release() throws InterruptedException {
         Stream<Supervisor> onDisks = agents.stream().flatMap(agent -> Stream.concat(agent.osd(), agent.monitor()));
         Supervisor.stop(Stream.concat(withoutDisk.stream(), onDisks).toList(), Duration.ofMinutes(2));

@@ -30,8 +30,8 @@ public final class MirrorSnapshotScheduler {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorSnapshotScheduler.class);
 
     /**
-     * How far back a newly active manager looks for due snapshots, because its predecessor may have failed to take
-     * them.
+     * The past period in which a newly active manager looks for due snapshots, because its predecessor may have failed
+     * to take them.
      */
     static final long REPEATED_MINUTES = 5;
 

@@ -91,7 +91,7 @@ public final class AuthService extends PaxosService implements GlobalIdAllocator
     }
 
     /**
-     * What the authentication service needs from the quorum.
+     * The quorum's operations that the authentication service needs.
      *
      * @param isInQuorum tests whether this monitor is in the quorum. A monitor outside the quorum authenticates no
      *     clients, so that they try another monitor.

@@ -10,7 +10,7 @@ import io.spirula.mon.store.StoreTransaction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the store of a monitor that does not run knows about the cluster.
+ * The cluster's state in the store of a monitor that does not run.
  *
  * @param map the monitor map with which it would start
  * @param committedEpoch the epoch of its newest committed monitor map; 0 if it has none

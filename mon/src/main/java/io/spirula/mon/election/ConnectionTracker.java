@@ -34,7 +34,7 @@ public record ConnectionTracker(
             Codec.struct(1, 1, ConnectionTracker::encode, ConnectionTracker::decode);
 
     /**
-     * How well a monitor is connected, according to the reports of the monitors that this monitor can reach.
+     * The connectivity of a monitor, according to the reports of the monitors that this monitor can reach.
      *
      * @param alive the number of monitors with a working link to it
      * @param total the sum of those links' scores

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What the leader knows about OSDs that cannot be reached: the ports that OSDs report in their beacons, and for how
- * long the manager has had no report of each OSD. Times are the monotonic clock's nanoseconds.
+ * The leader's evidence of OSDs that cannot be reached: the ports that OSDs report in their beacons, and for how long
+ * the manager has had no report of each OSD. Times are the monotonic clock's nanoseconds.
  */
 public final class UnreachableOsds {
     /** The time after which reported ports are forgotten. OSDs repeat their report every ten seconds. */

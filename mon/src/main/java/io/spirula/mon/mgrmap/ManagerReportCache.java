@@ -19,8 +19,8 @@ import java.util.function.LongConsumer;
  */
 public final class ManagerReportCache {
     /**
-     * How long a command waits for a fresh report from the manager. After that it uses the cached report, so that a
-     * busy manager cannot block the monitor.
+     * The time for which a command waits for a fresh report from the manager. After that it uses the cached report, so
+     * that a busy manager cannot block the monitor.
      */
     private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(2);
 

@@ -18,10 +18,10 @@ import java.time.Duration;
  */
 public record PaxosSettings(Duration lease, Duration leaseTimeout, Duration acceptTimeout) {
     /**
-     * How often the leader renews a lease within one lease duration. A lease counts from earlier messages (see
-     * {@link PeonLeaseTracker}), so up to two renewal intervals have already passed when a peon receives it. The rest
-     * must last until the next renewal. Ceph counts a lease from the leader's wall clock, and renews it after 0.6 of
-     * its duration (mon_lease_renew_interval_factor).
+     * The number of times that the leader renews a lease within one lease duration. A lease counts from earlier
+     * messages (see {@link PeonLeaseTracker}), so up to two renewal intervals have already passed when a peon receives
+     * it. The rest must last until the next renewal. Ceph counts a lease from the leader's wall clock, and renews it
+     * after 0.6 of its duration (mon_lease_renew_interval_factor).
      */
     private static final int RENEWALS = 5;
 

@@ -204,7 +204,7 @@ public final class QuorumMembership {
     }
 
     /**
-     * Lets this monitor find and accept monitors at other addresses than those of the monitor map.
+     * Enables the search for monitors, and their acceptance, at other addresses than those of the monitor map.
      *
      * @param candidates returns the addresses at which monitors may be now, without blocking
      */

@@ -44,8 +44,8 @@ public final class StoreSync {
     private static final int CHUNK_KEYS = 2_000;
     private static final int MAX_READERS = 16;
     /**
-     * How long a store sync waits for an answer before it gives up on the source monitor. A timeout is needed because a
-     * failed host, unlike a failed process, does not refuse connections.
+     * The time for which a store sync waits for an answer before it gives up on the source monitor. A timeout is needed
+     * because a failed host, unlike a failed process, does not refuse connections.
      */
     private static final Duration SOURCE_SILENCE = Duration.ofSeconds(10);
 

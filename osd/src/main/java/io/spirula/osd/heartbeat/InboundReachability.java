@@ -13,10 +13,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an OSD knows about whether others can connect to its ports. Its own heartbeats cannot show that, because a
- * firewall lets their replies in. So the OSD asks a few heartbeat peers, its witnesses, to {@linkplain PortProber
- * connect to it}: all of them while it waits to boot or while one of them fails, and otherwise one at a time. Times are
- * the monotonic clock's nanoseconds. Ceph has no such check.
+ * Tracks whether others can connect to an OSD's ports. Its own heartbeats cannot show that, because a firewall lets
+ * their replies in. So the OSD asks a few heartbeat peers, its witnesses, to {@linkplain PortProber connect to it}: all
+ * of them while it waits to boot or while one of them fails, and otherwise one at a time. Times are the monotonic
+ * clock's nanoseconds. Ceph has no such check.
  */
 public final class InboundReachability {
     private static final long ROUTINE_NANOS = Duration.ofSeconds(20).toNanos();

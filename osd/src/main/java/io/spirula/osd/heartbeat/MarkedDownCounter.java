@@ -13,7 +13,7 @@ public final class MarkedDownCounter {
     private final ArrayDeque<Long> atNanos = new ArrayDeque<>();
 
     /**
-     * How often an OSD may be marked down within a period before it stops.
+     * The number of times that an OSD may be marked down within a period before it stops.
      *
      * @param most osd_max_markdown_count
      * @param period osd_max_markdown_period

@@ -454,8 +454,8 @@ public final class PgPeering {
     }
 
     /**
-     * Lets a recovered PG become clean once it no longer waits for a former primary's read lease to expire. Returns the
-     * next state, which is unchanged if the PG is not ready.
+     * Makes a recovered PG clean once it no longer waits for a former primary's read lease to expire. Returns the next
+     * state, which is unchanged if the PG is not ready.
      */
     private PeeringState goClean(PeeringState.Active active) {
         boolean mayBe = active instanceof PeeringState.Recovered

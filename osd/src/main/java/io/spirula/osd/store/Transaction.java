@@ -88,8 +88,8 @@ public final class Transaction {
     }
 
     /**
-     * Has the store journal the primary's record of a write as it is. Attributes, omap pairs and log pages that are
-     * slices of the record are not journaled again; the store adds only where they belong.
+     * Tells the store to journal the primary's record of a write as it is. Attributes, omap pairs and log pages that
+     * are slices of the record are not journaled again; the store adds only where they belong.
      */
     public Transaction journal(Bytes record) {
         writeRecord = record;

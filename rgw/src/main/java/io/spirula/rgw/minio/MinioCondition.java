@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /** A condition of a statement: an operator with its qualifier, a key, and the policy's values. */
 record MinioCondition(String operator, String key, List<String> values) {
-    /** What a condition of MinIO becomes for one action. */
+    /** The translation of a condition of MinIO for one action. */
     sealed interface Translation {}
 
     /** A condition that holds here exactly if MinIO's holds there. */

@@ -4,7 +4,7 @@ import java.util.regex.Pattern;
 
 /** Tells the policy condition keys that the gateway sets from those that only AWS sets, and from misspelled ones. */
 final class ConditionKeys {
-    /** What the gateway knows about a key. */
+    /** The gateway's support for a condition key. */
     enum Support {
         SUPPORTED,
         /** The gateway sets the key, but release 0.1 does not. */

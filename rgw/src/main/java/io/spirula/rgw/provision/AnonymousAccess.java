@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What requests without a signature may do with a bucket. All levels but {@link #READ} are those of MinIO's mc. */
+/** The rights of unsigned requests to a bucket. All levels but {@link #READ} are those of MinIO's mc. */
 enum AnonymousAccess {
     NONE(""),
     READ("GetObject"),

@@ -34,7 +34,7 @@ public final class InMemoryReplication {
     /** Returns an answer in place of the target's, or null to let the target answer. */
     public Function<TargetTransport.Call, @Nullable CompletableFuture<TargetTransport.Reply>> quirk = call -> null;
 
-    /** What the target makes of the path and the query of a request. */
+    /** The target's interpretation of the path and the query of a request. */
     public UnaryOperator<String> rewrite = UnaryOperator.identity();
 
     private final List<S3Fixture> gateways = new ArrayList<>(List.of(source));
@@ -132,7 +132,7 @@ public final class InMemoryReplication {
                 source.reactor);
     }
 
-    /** Lets time pass, in which the agents work. */
+    /** Advances the clock while the agents work. */
     public void pass(int seconds) {
         for (int i = 0; i < seconds; i++) {
             skip(Duration.ofSeconds(1));

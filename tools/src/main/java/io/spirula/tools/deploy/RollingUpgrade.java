@@ -18,8 +18,8 @@ record RollingUpgrade(Deployment deployment, Duration timeout, boolean interrupt
     private static final String PACKAGE_COPY = "/var/cache/spirula-upgrade.deb"; // Only root may write this directory.
 
     /**
-     * How long the upgrade retries the ok-to-stop checks once the cluster is healthy. The time is short, because a
-     * refusal is then unlikely to go away.
+     * The time for which the upgrade retries the ok-to-stop checks once the cluster is healthy. The time is short,
+     * because a refusal is then unlikely to go away.
      */
     private static final Duration OK_TO_STOP_TIMEOUT = Duration.ofSeconds(20);
 

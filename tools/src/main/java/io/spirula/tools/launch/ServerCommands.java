@@ -241,8 +241,7 @@ public final class ServerCommands {
         @Override
         public Integer call() {
             ServerOptions options = options(System.getenv());
-            if (peers != null) { // The JVM would remember an address for 30 s, and a missing one for 10.
-                Security.setProperty("networkaddress.cache.ttl", "2");
+            if (peers != null) { // The JVM would remember for 10 s that a peer has no address yet.
                 Security.setProperty("networkaddress.cache.negative.ttl", "0");
             }
             IdleMemoryRelease.start(2 * directories.size() + 1);

@@ -15,7 +15,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets one import of a bucket run at a time, among all processes that share the store. The lock is a document among the
+ * Admits one import of a bucket at a time, among all processes that share the store. The lock is a document among the
  * bucket's settings, which its holder keeps changing. Another import takes over a lock that it has seen unchanged for a
  * while, so the clocks of the hosts need not agree. An import that has lost its lock stops.
  */

@@ -28,7 +28,7 @@ final class ImportVerification {
     private final BucketObjects objects;
     private final long[] sums = new long[SLOTS];
     private final int[] counts = new int[SLOTS];
-    /** Has a bit for each key with a version that the source may return without listing it. */
+    /** The keys, one bit each, with a version that the source may return without listing it. */
     private final BitSet surplus = new BitSet();
 
     ImportVerification(ImportContext context, ImportReport report, BucketObjects objects) {

@@ -23,7 +23,7 @@ public final class S3Import implements AutoCloseable {
             Thread.ofPlatform().name("import").daemon().factory();
     private static final int PROGRESS_SECONDS = 5;
 
-    /** How a run notices that the source has changed the tags or locks of a version that is here already. */
+    /** The ways to notice that the source has changed the tags or locks of a version that is here already. */
     public enum TagCheck {
         /** The run does not look for such changes. */
         NONE,

@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a daemon knows of the process in which it runs. The owner gives the daemon its memory and its reactors, asks it
- * to stop, and learns of its failure. Only the owner knows about signals, exit codes and other daemons.
+ * The process in which a daemon runs, as the daemon sees it. The owner gives the daemon its memory and its reactors,
+ * asks it to stop, and learns of its failure. Only the owner knows about signals, exit codes and other daemons.
  */
 public abstract class DaemonOwner {
     private final String program;

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** What Linux knows about the devices under directories. */
+/** Reads Linux's information on the devices under directories. */
 public final class Devices {
     private Devices() {}
 

@@ -1,6 +1,6 @@
 package io.spirula.host.disk;
 
-/** What a directory turns out to hold. */
+/** The kinds of contents that a disk's directory can have. */
 public sealed interface DiskContents {
     /** A disk of some cluster. */
     record Labeled(DiskLabel label) implements DiskContents {}

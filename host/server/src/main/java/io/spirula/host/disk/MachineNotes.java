@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a machine remembers outside of its disks, to notice mistakes that the disks which are present cannot reveal. A
- * server works without these notes, as in a container.
+ * The notes that a machine keeps outside of its disks, to notice mistakes that the disks which are present cannot
+ * reveal. A server works without these notes, as in a container.
  */
 public record MachineNotes(Path directory) {
     private static final Logger LOG = LoggerFactory.getLogger(MachineNotes.class);

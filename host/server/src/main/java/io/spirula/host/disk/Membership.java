@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a machine needs to take part in its cluster. Each of its disks has a copy.
+ * The identity, keys and addresses with which a machine takes part in its cluster. Each of its disks has a copy.
  *
  * @param host the machine's name in the CRUSH map
  * @param address the machine's last IP address

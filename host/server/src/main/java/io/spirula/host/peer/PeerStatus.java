@@ -5,7 +5,7 @@ import io.spirula.common.command.Json;
 import java.util.List;
 
 /**
- * What a server tells its peers about itself.
+ * The status that a server reports to its peers.
  *
  * @param isEmpty whether it has examined all its disks, has found them empty, and is not joining a cluster
  * @param first the host that its own list names first

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a server has just heard from its peers, and what follows from it.
+ * The latest statuses of a server's peers, and the decisions that follow from them.
  *
  * @param self the server's own host name
  * @param peers all entries of {@code --peers}, in their order

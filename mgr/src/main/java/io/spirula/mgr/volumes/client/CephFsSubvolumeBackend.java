@@ -38,8 +38,8 @@ public final class CephFsSubvolumeBackend implements SubvolumeBackend {
     private static final Logger LOG = LoggerFactory.getLogger(CephFsSubvolumeBackend.class);
 
     /**
-     * How long one background job of a volume may copy clone data, and then how long it may purge removed subvolumes.
-     * The volume's commands wait meanwhile.
+     * The time for which one background job of a volume may copy clone data, and then purge removed subvolumes. The
+     * volume's commands wait meanwhile.
      */
     private static final Duration SLICE = Duration.ofSeconds(1);
 

@@ -56,7 +56,7 @@ public final class JournalCommitter {
     private static final int MANY_KEYS = 512;
 
     /**
-     * How soon a committed transaction must be applied to the database, from the weakest requirement to the strongest.
+     * The urgency of applying a committed transaction to the database, from the weakest requirement to the strongest.
      */
     public enum ApplyUrgency {
         /** The database may get the transaction at any time, because reads find its changes in memory, or are rare. */

@@ -255,7 +255,7 @@ public final class NonBlockingDatabaseReader {
     }
 
     /**
-     * Has a worker thread run {@code load} to fill the database's cache, by throwing {@code CacheMissException}.
+     * Hands {@code load} to a worker thread to fill the database's cache, by throwing {@code CacheMissException}.
      * Returns normally when the operation is retried after that load.
      */
     private void requireLoaded(NonBlockingStoreAttempt now, ColumnFamily family, byte[] key, Runnable load) {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaVerifier {
     private static final int PARALLEL = 16;
 
-    /** How much of each version is compared. */
+    /** The parts of each version that are compared. */
     public enum Depth {
         /** The existence, the order, the size and the ETag, from listings. */
         LISTING,

@@ -4,7 +4,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** What the requests so far have shown about a target. */
+/** The features of a target, as the requests so far have shown them. */
 final class TargetAbilities {
     /** Whether writes carry If-Match, If-None-Match and checksums, which not all servers understand. */
     boolean takesOptionalHeaders = true;

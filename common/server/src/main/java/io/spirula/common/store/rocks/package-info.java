@@ -1,2 +1,2 @@
-/** What the RocksDB databases of one process share. */
+/** The resources that the RocksDB databases of one process share. */
 package io.spirula.common.store.rocks;
