@@ -47,7 +47,7 @@ final class IamImportCommand {
         plan.findings().lines().forEach(session.err()::println);
         session.err()
                 .println("NOTE: temporary credentials, and the settings of LDAP and OpenID Connect, are not in the"
-                        + " export; see docs/operate/from-minio.md#what-is-not-carried-over");
+                        + " export; see docs/reference/minio-import.md#rights-that-are-not-imported");
         ProvisionCommand.apply(session, plan.declarations());
         if (plan.findings().hasErrors()) {
             throw new AdminCommandFailed(1, "");
