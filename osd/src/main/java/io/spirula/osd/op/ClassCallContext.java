@@ -13,6 +13,7 @@ import io.spirula.osd.cls.ClassMethodContext;
 import io.spirula.osd.cls.ClassMethodException;
 import io.spirula.osd.cls.ClassMethodHelpers;
 import io.spirula.osd.cls.ClassMethodLimits;
+import io.spirula.osd.cls.ClassMethodTimer;
 import io.spirula.osd.cls.OmapAccess;
 import io.spirula.osd.cls.OmapPage;
 import io.spirula.osd.store.ObjectStore;

@@ -15,6 +15,7 @@ import io.spirula.common.types.EVersion;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.cls.ClassMethodException;
+import io.spirula.osd.cls.ClassMethodTimer;
 import io.spirula.osd.layout.LostStripes;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;

@@ -1,4 +1,4 @@
-package io.spirula.osd.op;
+package io.spirula.osd.cls;
 
 import io.spirula.common.env.Clock;
 import java.time.Duration;
@@ -8,13 +8,13 @@ import java.time.Duration;
  * collection, and a correct method must not fail for that. So the time between two checks counts as a quarter of the
  * limit at most.
  */
-final class ClassMethodTimer {
+public final class ClassMethodTimer {
     private final Clock clock;
     private final long longestStepNanos;
     private long leftNanos;
     private long checkedNanos;
 
-    ClassMethodTimer(Clock clock, Duration limit) {
+    public ClassMethodTimer(Clock clock, Duration limit) {
         this.clock = clock;
         leftNanos = limit.toNanos();
         longestStepNanos = leftNanos / 4;
@@ -22,7 +22,7 @@ final class ClassMethodTimer {
     }
 
     /** Counts the time since the last call, and returns whether the limit is exceeded. */
-    boolean checkExpired() {
+    public boolean checkExpired() {
         long now = clock.nanoTime();
         leftNanos -= Math.min(now - checkedNanos, longestStepNanos);
         checkedNanos = now;
