@@ -40,6 +40,11 @@ record Release(Path directory) {
         return Version.parse(toString());
     }
 
+    /** Returns whether this is the given release or a later one. */
+    boolean isAtLeast(String other) {
+        return version().compareTo(Version.parse(other)) >= 0;
+    }
+
     Path api() {
         return directory.resolve("api.txt");
     }

@@ -35,6 +35,9 @@ class ReleasedStoresTest {
             try (DiskGateway east = new DiskGateway(cluster)) {
                 resumeReplication(data, east);
                 exercise(new S3Contents(east));
+                if (release.isAtLeast("0.2.0")) {
+                    exercise(new PackedContents(cluster, east));
+                }
             }
             cluster.rados().createPool("imported");
             data.rados("-p imported import " + data.quoted("pool.export"));
@@ -56,6 +59,23 @@ class ReleasedStoresTest {
         unpack(release);
         try (DiskGateway gateway = new DiskGateway(directory.resolve(StoredData.STANDALONE))) {
             exercise(new S3Contents(gateway));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(Release.ALL)
+    void theReplicationToAnotherServerResumes(Release release) throws IOException {
+        StoredData data = unpack(release);
+        if (!release.isAtLeast("0.2.0")) {
+            assertThat(directory.resolve(StoredData.OFFSITE)).doesNotExist();
+            return;
+        }
+        try (DiskGateway offsite = new DiskGateway(directory.resolve(StoredData.OFFSITE))) {
+            assertThat(offsite.get(StoredData.REPLICATED)).contains("settled").doesNotContain("journaled");
+            data.adminOf(StoredData.STANDALONE, "replication target modify --target=offsite --url=" + offsite.url());
+            data.awaitCopy(offsite, Round.JOURNALED);
+            assertThat(data.adminOf(StoredData.STANDALONE, "bucket replication verify --bucket=replicated"))
+                    .contains("2 versions, 0 missing, 0 different");
         }
     }
 

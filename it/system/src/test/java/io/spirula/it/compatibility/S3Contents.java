@@ -123,7 +123,7 @@ record S3Contents(DiskGateway s3) implements Contents {
                 .body();
     }
 
-    private static List<String> elements(String xml, String name) {
+    static List<String> elements(String xml, String name) {
         return Pattern.compile("<" + name + ">([^<]*)<")
                 .matcher(xml)
                 .results()

@@ -20,12 +20,18 @@ import java.util.Map;
  * mon.a  osd.0  osd.1  osd.2    a cluster after a crash; its gateway is the zone east
  * west                          a second zone, which lacks the last round
  * standalone                    a gateway without a cluster, after a crash
+ * offsite                       since 0.2: the target of its replicated bucket, which lacks the last round
  * cluster.backup  pg.export  pool.export
  * </pre>
  */
 record StoredData(Path directory) {
     static final String STANDALONE = "standalone";
     static final String WEST = "west";
+
+    static final String OFFSITE = "offsite";
+
+    /** The bucket that the standalone gateway replicates. It has an object for each round. */
+    static final String REPLICATED = "/replicated";
 
     /** The only PG of the pool "compressed". */
     static final String EXPORTED_PG = "2.0";
@@ -50,6 +56,8 @@ record StoredData(Path directory) {
     static DirectoryImage record(Path directory) throws Exception {
         StoredData data = new StoredData(directory);
         data.writeAndStop();
+        data.replicate();
+        data.adminOf(STANDALONE, "keyring rotate"); // The rounds then have different keys.
         data.objectstoreTool(0, "--op export --pgid " + EXPORTED_PG + " --file " + data.quoted("pg.export"));
         return data.writeAndCrash();
     }
@@ -60,6 +68,8 @@ record StoredData(Path directory) {
         try (DiskCluster cluster = new DiskCluster(directory);
                 DiskGateway standalone = new DiskGateway(directory.resolve(STANDALONE))) {
             new S3Contents(standalone).write(Round.SETTLED);
+            standalone.ok("PUT", REPLICATED, "");
+            standalone.ok("PUT", REPLICATED + "/" + Round.SETTLED, S3Contents.large(Round.SETTLED));
             contents(cluster).forEach(Contents::prepare);
             contents(cluster).forEach(contents -> contents.write(Round.SETTLED));
             // The gateway would create its pools with more PGs.
@@ -69,6 +79,7 @@ record StoredData(Path directory) {
             try (DiskGateway east = new DiskGateway(cluster)) {
                 createRealm(east);
                 new S3Contents(east).write(Round.SETTLED);
+                new PackedContents(cluster, east).write(Round.SETTLED);
                 try (DiskGateway west = new DiskGateway(directory.resolve(WEST))) {
                     setEndpoints(east.url(), west.url());
                     awaitObject(west, "/settled/completed", S3Contents.large(Round.SETTLED));
@@ -76,6 +87,24 @@ record StoredData(Path directory) {
                 }
                 setEndpoints(NOWHERE, NOWHERE + "1");
             }
+        }
+    }
+
+    private void replicate() throws IOException {
+        new DiskGateway(directory.resolve(OFFSITE)).close();
+        adminOf(OFFSITE, S3Contents.user("anna"));
+        try (DiskGateway offsite = new DiskGateway(directory.resolve(OFFSITE))) {
+            offsite.ok("PUT", REPLICATED, "");
+            adminOf(STANDALONE, "replication target add --target=offsite --uid=anna --url=" + offsite.url());
+            adminOf(STANDALONE, "bucket replication enable --bucket=replicated --target=offsite");
+            awaitCopy(offsite, Round.SETTLED);
+        }
+    }
+
+    /** Runs the standalone gateway until its target has the object of a round. */
+    void awaitCopy(DiskGateway offsite, Round round) throws IOException {
+        try (DiskGateway _ = new DiskGateway(directory.resolve(STANDALONE))) {
+            awaitObject(offsite, REPLICATED + "/" + round, S3Contents.large(round));
         }
     }
 
@@ -98,7 +127,9 @@ record StoredData(Path directory) {
                 rados("-p replicated -N settled export " + quoted("pool.export"));
                 monstoreTool(quoted("cluster.backup") + " backup");
                 new S3Contents(standalone).write(Round.JOURNALED);
+                standalone.ok("PUT", REPLICATED + "/" + Round.JOURNALED, S3Contents.large(Round.JOURNALED));
                 new S3Contents(east).write(Round.JOURNALED);
+                new PackedContents(cluster, east).write(Round.JOURNALED);
                 east.ok("PUT", UNSENT, UNSENT);
                 contents(cluster).reversed().forEach(contents -> contents.write(Round.JOURNALED));
                 return cluster.whilePaused(() -> DirectoryImage.of(directory));
@@ -148,6 +179,12 @@ record StoredData(Path directory) {
     }
 
     private Map<String, String> environment() {
-        return Map.of("CEPH_CONF", directory.resolve("ceph.conf").toString());
+        return Map.of(
+                "CEPH_CONF",
+                directory.resolve("ceph.conf").toString(),
+                "AWS_ACCESS_KEY_ID",
+                "anna",
+                "AWS_SECRET_ACCESS_KEY",
+                DiskGateway.SECRET);
     }
 }
