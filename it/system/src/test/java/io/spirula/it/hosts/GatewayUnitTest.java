@@ -42,6 +42,15 @@ class GatewayUnitTest {
             assertThat(lab.run(1, "spirula doctor").out())
                     .contains("runs as the user ceph")
                     .doesNotContain("ms_client_mode", "auth caps");
+
+            // A host that has gone back to release 0.1 keeps the user ceph-rgw, and may have new gateways.
+            lab.run(1, """
+                set -e
+                systemctl stop ceph-radosgw@rgw.h1
+                rm -r /etc/systemd/system/ceph-radosgw@rgw.h1.service.d
+                sh /var/lib/dpkg/info/spirula.postinst configure 0.1.0
+                systemctl start ceph-radosgw@rgw.h1""").ok();
+            assertThat(userOfGateway(lab)).isEqualTo("ceph");
         }
     }
 
