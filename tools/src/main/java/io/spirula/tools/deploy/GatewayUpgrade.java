@@ -37,9 +37,10 @@ record GatewayUpgrade(Deployment deployment) {
     /**
      * Checks that an older package can open the store.
      *
+     * @param current the newest version in the cluster
      * @throws DeployException if it cannot, or if that is unknown although no upgrade has failed
      */
-    void admitDowngrade(DebianPackage release) {
+    void admitDowngrade(DebianPackage release, Version current) {
         Optional<Version> format;
         try {
             format = status().map(status -> VersionRules.parse(status.group(1), "the S3 gateway's store"));
@@ -53,7 +54,7 @@ record GatewayUpgrade(Deployment deployment) {
         }
         if (format.isPresent() && format.get().compareTo(release.gatewayFormat()) > 0) {
             throw new DeployException("version " + release.version() + " can't open the S3 gateway's store, which has"
-                    + " format " + format.get()
+                    + " format " + format.get() + " of version " + current
                     + ", so nothing was changed: see 'Going back' in docs/operate/upgrade.md");
         }
     }
@@ -74,7 +75,16 @@ record GatewayUpgrade(Deployment deployment) {
             throw new DeployException(
                     "an upgrade is unfinished, so nothing was changed: run 'spirula upgrade' with its package");
         }
-        deployment.out().println("S3 gateway: " + run("finalize").orElse("nothing to finalize"));
+        Optional<String> result = run("finalize");
+        deployment.out().println("S3 gateway: " + result.orElse("nothing to finalize"));
+        result.map(STATUS::matcher).filter(Matcher::matches).ifPresent(status -> {
+            // The program of release 0.1 does not ask for the store's format, but it honors this limit.
+            Version limit = VersionRules.parse(status.group(1) + ".0", "the S3 gateway's store");
+            Optional<Version> known = deployment.downgradeLimit().map(text -> VersionRules.parse(text, "the cluster"));
+            if (known.isEmpty() || known.get().compareTo(limit) < 0) {
+                deployment.limitDowngrades(limit.toString());
+            }
+        });
     }
 
     private Optional<Matcher> status() {

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
  */
 record VersionRules(Deployment deployment) {
     private static final int NAMES_SHOWN = 5;
+    private static final Pattern RGW_PROFILE = Pattern.compile("\\bprofile[\\s=]+rgw\\b");
     private static final Pattern VERSION = Pattern.compile("\\d{1,9}(\\.\\d{1,9}){0,3}([-~][A-Za-z0-9.]{1,40}){0,3}");
 
     /**
@@ -66,23 +67,42 @@ record VersionRules(Deployment deployment) {
                     "bring all to one of these versions before " + target);
         }
         if (target.compareTo(present.lastKey()) < 0) {
-            requireDecryption(release);
-            new GatewayUpgrade(deployment).admitDowngrade(release);
-            admitDowngrade(target, hosts.values());
+            Version current = present.lastKey();
+            new GatewayUpgrade(deployment).admitDowngrade(release, current);
+            if (release.gatewayFormat().equals(Version.parse("0.1"))) {
+                admitFirstRelease(target, current);
+            }
+            admitDowngrade(target, current, hosts.values());
         }
     }
 
-    private void requireDecryption(DebianPackage release) {
+    /** Checks that the cluster uses none of the features without which a daemon of release 0.1 would not start. */
+    private void admitFirstRelease(Version target, Version current) {
         List<String> encrypted = new EncryptionDiagnosis(deployment).encryptedDaemons();
-        // Encryption came with the second format of the gateway.
-        if (release.gatewayFormat().equals(Version.parse("0.1")) && !encrypted.isEmpty()) {
+        if (!encrypted.isEmpty()) {
             throw refusal(
-                    "version " + release.version() + " can't decrypt " + String.join(", ", encrypted),
+                    "version " + target + " can't decrypt " + String.join(", ", encrypted) + " of version " + current,
                     "see docs/operate/encrypted-disks.md");
         }
+        List<String> narrowKeys = deployment
+                .cluster()
+                .run("auth ls")
+                .path("auth_dump")
+                .valueStream()
+                .filter(key -> key.path("caps")
+                        .valueStream()
+                        .anyMatch(cap -> RGW_PROFILE.matcher(cap.asText()).find()))
+                .map(key -> key.path("entity").asText())
+                .toList();
+        if (!narrowKeys.isEmpty()) {
+            throw refusal(
+                    "version " + target + " lacks the 'profile rgw' of version " + current
+                            + ", which is in the caps of " + String.join(", ", narrowKeys),
+                    "remove those gateways with 'spirula remove-gateway', and add them again afterwards");
+        }
     }
 
-    private void admitDowngrade(Version target, Collection<InstalledPackage> installed) {
+    private void admitDowngrade(Version target, Version current, Collection<InstalledPackage> installed) {
         Version limit = Stream.concat(
                         installed.stream().map(InstalledPackage::downgradesTo),
                         deployment.downgradeLimit().map(text -> parse(text, "the cluster's downgrade limit")).stream())
@@ -90,7 +110,7 @@ record VersionRules(Deployment deployment) {
                 .orElseThrow();
         if (target.compareTo(limit) < 0) {
             throw refusal(
-                    "version " + target + " can't read the data that newer versions have written",
+                    "version " + target + " can't read the data that version " + current + " has written",
                     "this cluster can go back to " + limit + " at most");
         }
         deployment.limitDowngrades(limit.toString());

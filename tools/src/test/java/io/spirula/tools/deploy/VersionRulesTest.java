@@ -193,7 +193,9 @@ class VersionRulesTest {
         fake.answers.put("osd pool ls", "[\"default.rgw.meta\"]");
         install("0.2.0 0.1.0");
         fake.output = "format 0.2 (finalized)";
-        assertRefused(() -> upgrade("0.1.0", "0.1.0"), "can't open the S3 gateway's store, which has format 0.2");
+        assertRefused(
+                () -> upgrade("0.1.0", "0.1.0"),
+                "can't open the S3 gateway's store, which has format 0.2 of version 0.2.0");
 
         fake.output = "format 0.1 (pending)";
         upgrade("0.1.0", "0.1.0");
@@ -219,6 +221,31 @@ class VersionRulesTest {
         install("0.2.0 0.1.0");
         fake.answers.put("mon metadata", "[{\"name\": \"h3\", \"store_wrapping_key\": \"key file 1a2b3c4d\"}]");
 
-        assertRefused(() -> upgrade("0.1.0", "0.1.0"), "can't decrypt mon.h3");
+        assertRefused(() -> upgrade("0.1.0", "0.1.0"), "version 0.1.0 can't decrypt mon.h3 of version 0.2.0");
+    }
+
+    @Test
+    void aKeyWithTheGatewaysProfileBlocksTheWayBack() {
+        install("0.2.0 0.1.0");
+        String keys = "{\"auth_dump\": [{\"entity\": \"client.rgw.h2\", \"caps\": {\"osd\": \"%s\"}}]}";
+        fake.answers.put("auth ls", keys.formatted("profile rgw"));
+        assertRefused(
+                () -> upgrade("0.1.0", "0.1.0"),
+                "version 0.1.0 lacks the 'profile rgw' of version 0.2.0, which is in the caps of client.rgw.h2");
+
+        fake.answers.put("auth ls", keys.formatted("allow rwx"));
+        upgrade("0.1.0", "0.1.0");
+    }
+
+    @Test
+    void theFinalizationStoresTheLimitThatTheFirstReleaseReads() {
+        fake.answers.put("osd pool ls", "[\"default.rgw.meta\"]");
+        install("0.2.0 0.1.0");
+        fake.deployment.limitDowngrades("0.1.0");
+        fake.output = "format 0.2 (finalized)";
+
+        new GatewayUpgrade(fake.deployment).finish();
+
+        assertThat(fake.deployment.downgradeLimit()).contains("0.2.0");
     }
 }
