@@ -5,13 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.it.interop.Await;
 import io.spirula.it.support.Prerequisites;
 import io.spirula.it.support.Tier;
-import io.spirula.it.tier.InstalledPrograms;
 import io.spirula.it.tier.SystemTest;
-import io.spirula.testing.rados.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -22,15 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 @SystemTest
 @Tag(Tier.Nightly.GUIDES)
 class FromMinioGuideTest {
-    private static final Pattern PORT = Pattern.compile("\\b9([012])00\\b");
     private static final String ENVIRONMENT = """
-            export MC_CONFIG_DIR=/tmp/mc MINIO_ROOT_USER=root MINIO_ROOT_PASSWORD=root-secret
             export AWS_ACCESS_KEY_ID=root AWS_SECRET_ACCESS_KEY=root-secret
             export MC_HOST_old=http://root:root-secret@127.0.0.1:9000
             export MC_HOST_cluster=http://root:root-secret@127.0.0.1:9200
-            export SPIRULA_JAVA_OPTS="${SPIRULA_JAVA_OPTS:-} -XX:TieredStopAtLevel=1"
-            set -o pipefail
-            cd /tmp/
             """;
     private static final String START_MINIO = """
             MINIO_UPDATE=off MINIO_BROWSER=off MINIO_KMS_SECRET_KEY=key:$(head -c 32 /dev/urandom | base64) \\
@@ -54,9 +46,7 @@ class FromMinioGuideTest {
             mc admin policy attach old readonly --user anna
             """;
 
-    private static Path minio;
-
-    private final int ports = FreePorts.row(3);
+    private final MinioShell programs = new MinioShell();
     private final GuidePage moving;
     private final GuidePage growing;
 
@@ -66,9 +56,8 @@ class FromMinioGuideTest {
     }
 
     @BeforeAll
-    static void requireMinio() {
+    static void requirePrograms() {
         Prerequisites.installed("curl jq", "curl", "jq");
-        minio = InstalledPrograms.fromConda("minio");
     }
 
     @AfterEach
@@ -77,13 +66,7 @@ class FromMinioGuideTest {
     }
 
     private String run(String commands) {
-        // The guide's commands replace /tmp/, which the path of the checkout may contain.
-        String path = "PATH=$PWD/" + Path.of("").toAbsolutePath().relativize(minio.getParent()) + ":$PATH\n";
-        return moving.run(path
-                        + PORT.matcher(ENVIRONMENT + commands)
-                                .replaceAll(port -> Integer.toString(ports + Integer.parseInt(port.group(1)))))
-                .ok()
-                .out();
+        return programs.run(moving, ENVIRONMENT + commands);
     }
 
     private String follow(GuidePage page, String heading) {

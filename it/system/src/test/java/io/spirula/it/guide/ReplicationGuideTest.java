@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.it.interop.Await;
 import io.spirula.it.support.Prerequisites;
 import io.spirula.it.support.Tier;
-import io.spirula.it.tier.InstalledPrograms;
 import io.spirula.it.tier.SystemTest;
-import io.spirula.testing.rados.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,15 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 @SystemTest
 @Tag(Tier.Nightly.GUIDES)
 class ReplicationGuideTest {
-    private static final Pattern PORT = Pattern.compile("\\b9([01])00\\b");
     private static final String ENVIRONMENT = """
-            export MC_CONFIG_DIR=/tmp/mc MINIO_ROOT_USER=root MINIO_ROOT_PASSWORD=root-secret
             export AWS_ACCESS_KEY_ID=copier AWS_SECRET_ACCESS_KEY=copier-secret AWS_DEFAULT_REGION=us-east-1
             export MC_HOST_other=http://root:root-secret@127.0.0.1:9000
             export MC_HOST_here=http://root:root-secret@127.0.0.1:9100
-            export SPIRULA_JAVA_OPTS="${SPIRULA_JAVA_OPTS:-} -XX:TieredStopAtLevel=1"
-            set -o pipefail
-            cd /tmp/
             """;
     private static final String START_MINIO = """
             MINIO_UPDATE=off MINIO_BROWSER=off \\
@@ -51,8 +44,7 @@ class ReplicationGuideTest {
             curl -fs --retry 120 --retry-delay 1 --retry-all-errors http://127.0.0.1:9100/minio/health/live
             """;
 
-    private final Path minio = InstalledPrograms.fromConda("minio");
-    private final int ports = FreePorts.row(2);
+    private final MinioShell programs = new MinioShell();
     private final GuidePage page;
 
     ReplicationGuideTest(@TempDir Path temp) throws IOException {
@@ -65,13 +57,7 @@ class ReplicationGuideTest {
     }
 
     private String run(String commands) {
-        // The guide's commands replace /tmp/, which the path of the checkout may contain.
-        String path = "PATH=$PWD/" + Path.of("").toAbsolutePath().relativize(minio.getParent()) + ":$PATH\n";
-        return page.run(path
-                        + PORT.matcher(ENVIRONMENT + commands)
-                                .replaceAll(port -> Integer.toString(ports + Integer.parseInt(port.group(1)))))
-                .ok()
-                .out();
+        return programs.run(page, ENVIRONMENT + commands);
     }
 
     private static String text() throws IOException {
