@@ -227,7 +227,8 @@ public final class Image implements AutoCloseable {
 
     /**
      * Copies the data that a clone inherits, and detaches it from its parent. Other clients can write meanwhile. Does
-     * nothing if the image has no parent. Ceph: rbd_flatten_with_progress.
+     * nothing if the image has no parent. The time depends on the inherited data if all ancestors have a valid object
+     * map, and otherwise on the image's size. Ceph: rbd_flatten_with_progress.
      *
      * @param progress gets the completed fraction, from 0 to 1, on this thread; an exception leaves the image a clone
      */

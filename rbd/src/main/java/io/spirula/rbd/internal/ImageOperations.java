@@ -10,6 +10,7 @@ import io.spirula.common.rbd.SnapshotNamespace;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.call.Interrupts;
 import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
 
@@ -91,10 +92,10 @@ public record ImageOperations(OpenImage open) {
     public void flatten(DoubleConsumer progress) {
         ImageView view = open.view();
         long count = view.layout().objectCount(view.overlapBytes());
-        for (long next = 0; next < count; next += OBJECTS_A_STEP) {
-            long first = next;
-            progress.accept((double) first / count);
-            open.writeShared(writer -> writer.flatten(first, first + OBJECTS_A_STEP));
+        AtomicLong next = new AtomicLong();
+        while (next.get() < count) {
+            progress.accept((double) next.get() / count);
+            open.writeShared(writer -> next.set(writer.flatten(next.get(), OBJECTS_A_STEP)));
         }
         ImageHeader image = open.header;
         open.changeHeader(writer -> {

@@ -18,11 +18,11 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.DoubleConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,11 +38,13 @@ final class ImageWriter {
     private final ImageLayout layout;
     private final UnansweredWrites unanswered;
     private final @Nullable ObjectMap map;
+    private final AtomicReference<@Nullable InheritedObjects> inherited;
 
     ImageWriter(ImageView view, UnansweredWrites unanswered) {
         this.view = view;
         this.unanswered = unanswered;
         layout = view.layout();
+        inherited = new AtomicReference<>();
         if (view.hasValidObjectMap()) {
             ObjectMap.lock(view.header());
         }
@@ -59,6 +61,7 @@ final class ImageWriter {
         layout = shared.layout;
         unanswered = shared.unanswered;
         map = shared.map;
+        inherited = shared.inherited;
     }
 
     boolean hasObjectMap() {
@@ -103,7 +106,7 @@ final class ImageWriter {
         UnaryOperator<WriteOperation> steps = op -> isTail
                 ? op.create(false).truncate(extent.offset())
                 : op.create(false).zero(extent.offset(), extent.length());
-        if (inherits(object)) {
+        if (mayExist(object) ? inherits(object) : mayInheritData(object)) {
             return change(object, isWhole, steps); // Without an object, the parent's data would reappear.
         }
         if (isWhole || !mayExist(object)) {
@@ -123,22 +126,31 @@ final class ImageWriter {
                 return own.discard(extent);
             }
             // A later flatten would not copy this range, which the snapshots still inherit.
-            return hasSnapshots() && inherits(object)
+            return hasSnapshots() && mayInheritData(object)
                     ? own.copyUpIfAbsent(object).thenCompose(done -> own.remove(object))
                     : own.remove(object);
         });
     }
 
-    /** Copies the parent's data into the missing ones of some objects. */
-    void flatten(long firstObject, long endObject) {
+    /**
+     * Copies the parent's data into the missing ones of the next {@code count} objects that may inherit data.
+     *
+     * @return the object at which to continue, or {@link Long#MAX_VALUE} at the end
+     */
+    long flatten(long firstObject, int count) {
+        InheritedObjects objects = inheritedObjects();
+        long next = objects.next(firstObject);
         // The manager runs many tasks at once, so each gets a quarter of the memory.
         long cost = (view.header().pool().isManager() ? 4L : 1L) * view.requestBytes();
         try (RequestWindow copies = new RequestWindow(view.data(), cost)) {
             ImageWriter own = new ImageWriter(this, copies);
-            LongStream.range(firstObject, endObject)
-                    .filter(this::inherits)
-                    .forEach(object -> copies.add(() -> own.copyUpIfAbsent(object)));
+            for (int i = 0; i < count && next != Long.MAX_VALUE; i++) {
+                long object = next;
+                copies.add(() -> own.copyUpIfAbsent(object));
+                next = objects.next(object + 1);
+            }
         }
+        return next;
     }
 
     /** Gives all objects the data that they have in a snapshot of the same size. */
@@ -293,6 +305,20 @@ final class ImageWriter {
 
     private boolean inherits(long object) {
         return layout.bytesBefore(object, view.overlapBytes()) > 0;
+    }
+
+    /** Returns whether an ancestor may have data in an object's range. The first call blocks. */
+    private boolean mayInheritData(long object) {
+        return inherits(object) && inheritedObjects().contains(object);
+    }
+
+    private InheritedObjects inheritedObjects() {
+        InheritedObjects known = inherited.get();
+        if (known == null) {
+            known = new InheritedObjects(view);
+            inherited.set(known);
+        }
+        return known;
     }
 
     private boolean hasSnapshots() {

@@ -97,6 +97,16 @@ final class ObjectMap {
                 && state(object) != ObjectStates.NONEXISTENT;
     }
 
+    /** Returns the first object from a number on that may exist, or {@link Long#MAX_VALUE} if there is none. */
+    synchronized long nextExisting(long from) {
+        for (long object = from; object < states.size(); object++) {
+            if (states.get(object) != ObjectStates.NONEXISTENT) {
+                return object;
+            }
+        }
+        return Long.MAX_VALUE;
+    }
+
     /** Sets an object's state if it is the expected one: first in the stored map of the head, and then in this copy. */
     CompletableFuture<Void> update(long object, int expected, int state) {
         if (state(object) == state) {
