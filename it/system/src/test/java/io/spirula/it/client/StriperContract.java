@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.types.Errno;
 import io.spirula.it.interop.Await;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.RadosException;
@@ -204,6 +205,24 @@ abstract class StriperContract extends ClientContract {
             film.upload(new ByteArrayInputStream(random(size)));
             assertThat(contents(film)).isEqualTo(Bytes.wrap(random(size)));
         }
+    }
+
+    @Test
+    void aLayoutThatDoesNotSuitAnErasureCodedPoolIsRefusedBeforeTheOldDataIsRemoved() throws IOException {
+        command(
+                "osd erasure-code-profile set",
+                "'name': 'odd', 'profile': ['k=2', 'm=1', 'stripe_unit=12288', 'crush-failure-domain=osd']");
+        Striper odd = Striper.of(createPool("odd", ", 'pool_type': 'erasure', 'erasure_code_profile': 'odd'"));
+        byte[] data = random(9 * MIB);
+        odd.object("film").upload(new ByteArrayInputStream(data));
+        StripedObject appending =
+                odd.withLayout(new StripeLayout(64 << 10, 2, 32 * MIB)).object("film");
+
+        assertThatThrownBy(() -> appending.upload(new ByteArrayInputStream(data)))
+                .isInstanceOfSatisfying(
+                        RadosException.class, e -> assertThat(e.errno()).isEqualTo(Errno.EOPNOTSUPP));
+
+        assertThat(contents(odd.object("film"))).isEqualTo(Bytes.wrap(data));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.spirula.mgr.rbd.client;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,18 +8,27 @@ import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.types.EntityName;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.WriteOperation;
 import io.spirula.mgr.client.ClientRuntime;
 import io.spirula.mgr.daemon.MgrDaemon;
+import io.spirula.mgr.rbd.ImageTask;
 import io.spirula.mgr.rbd.RbdBackend;
+import io.spirula.rbd.Image;
+import io.spirula.rbd.ImageOptions;
+import io.spirula.rbd.Rbd;
 import io.spirula.rbd.internal.ImageSpec;
+import io.spirula.simulator.MonCommandJson;
 import io.spirula.testing.rados.RadosCluster;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -26,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the manager's limits for the metadata of images, which clients write. */
+/** Tests the manager's work on images in full pools, and its limits for the metadata that clients write. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LibradosRbdBackendTest {
     private final NettyReactor reactor = NettyReactor.start("clock");
@@ -90,6 +100,36 @@ class LibradosRbdBackendTest {
             call(pool, "rbd_namespace", "namespace_add", new Encoder().string(i + "x".repeat(60_000)));
         }
         assertThatThrownBy(() -> images.stored("listing").join()).hasMessageContaining("too large");
+    }
+
+    @Test
+    void tasksRemoveImagesFromAFullPool() {
+        IoCtx pool = pool("full");
+        Rbd rbd = Rbd.of(pool);
+        List.of("named", "trashed")
+                .forEach(name -> rbd.create(name, 4, ImageOptions.DEFAULT, image -> image.write(0, Bytes.of("data"))));
+        String trashed = rbd.moveToTrash("trashed", Duration.ZERO);
+        String named;
+        try (Image image = rbd.openReadOnly("named")) {
+            named = image.info().id();
+        }
+        var earlier = new ImageTask(1, "1", ImageTask.Action.REMOVE, new ImageSpec("full", "", "named"), named);
+        var later = new ImageTask(2, "2", ImageTask.Action.TRASH_REMOVE, new ImageSpec("full", "", trashed), trashed);
+        images.store(earlier).join(); // A full pool has no space for the object of its first task.
+        rados.monCommand(MonCommandJson.json("osd pool set-quota", "pool", "full", "field", "max_objects", "val", "1"));
+        RadosCluster.await(
+                "a full pool",
+                () -> requireNonNull(ClusterAccess.latestOsdMap(rados).pool(pool.poolId()))
+                        .has(PoolFlag.FULL),
+                () -> "it is not full");
+        images.store(later).join();
+
+        for (ImageTask task : List.of(earlier, later)) {
+            assertThat(images.execute(task, () -> false, _ -> {}).join()).isEqualTo(RbdBackend.TaskResult.DONE);
+            images.deleteTask(task).join();
+        }
+
+        assertThat(pool.objects()).noneMatch(object -> object.name().utf8().matches("rbd_(data|header)\\..*"));
     }
 
     private IoCtx pool(String name) {
