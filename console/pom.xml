@@ -32,10 +32,16 @@
     <resources>
       <resource><directory>src/main/resources</directory></resource>
       <resource>
-        <!-- The console shows each failed health check with its entry in the runbook, and links to the guides. -->
+        <!-- The console shows each failed health check with its entry in the runbook, and has the documents for users. -->
         <directory>../docs</directory>
-        <includes><include>operate/*.md</include><include>use/*.md</include><include>reference/*.md</include></includes>
+        <includes><include>**/*.md</include><include>**/*.svg</include></includes>
+        <excludes><exclude>ARCHITECTURE.md</exclude><exclude>internals/</exclude></excludes>
         <targetPath>io/spirula/console/site/docs</targetPath>
+      </resource>
+      <resource>
+        <directory>../tools/release</directory>
+        <includes><include>addresses.properties</include></includes>
+        <targetPath>io/spirula/console</targetPath>
       </resource>
     </resources>
   </build>

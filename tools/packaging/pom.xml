@@ -9,7 +9,7 @@
   </parent>
   <artifactId>spirula-packaging</artifactId>
   <name>Spirula packaging</name>
-  <description>Builds the distribution and its AOT caches in tools/target, and has the code of tools/release. This module is not shipped.</description>
+  <description>Builds the distribution and its AOT caches in tools/target, and has the code of tools/release and tools/site. This module is not shipped.</description>
 
   <properties>
     <module.name>io.spirula.tools.packaging</module.name>

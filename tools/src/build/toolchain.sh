@@ -63,15 +63,20 @@ install_archive() {
   rm "$archive"
 }
 
+# Sets conda to the first installed client of conda-forge.
+find_conda() {
+  local program
+  for program in micromamba "${MAMBA_EXE:-mamba}" "${CONDA_EXE:-conda}"; do
+    conda=$(type -P "$program") && return
+  done
+}
+
 # install_tool NAME TITLE CONDA-ARGUMENT...: fills .toolchain/NAME. Only a complete installation has the file .complete.
 install_tool() {
-  local prefix=$state/$1 conda='' program
+  local prefix=$state/$1 conda=''
   rm -rf "$prefix"
   mkdir -p "$state"
-  for program in micromamba "${MAMBA_EXE:-mamba}" "${CONDA_EXE:-conda}"; do
-    conda=$(type -P "$program") && break
-  done
-  if [ -n "$conda" ] && [ "${SPIRULA_TOOLCHAIN:-}" != archives ]; then
+  if find_conda && [ "${SPIRULA_TOOLCHAIN:-}" != archives ]; then
     step "Installing $2 from conda-forge into .toolchain" "$1" conda_progress \
       "$conda" create -y -p "$prefix" --override-channels -c conda-forge "${@:3}" ||
       fail_step "${conda##*/} cannot install $2: run SPIRULA_TOOLCHAIN=archives $0"

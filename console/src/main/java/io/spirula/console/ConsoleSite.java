@@ -42,7 +42,7 @@ public record ConsoleSite(Server server, BooleanSupplier singleSignOn) implement
             "/lib/uplot.css", new WebJarFile("uplot", "dist/uPlot.min.css"),
             "/lib/uplot.js", new WebJarFile("uplot", "dist/uPlot.esm.js"));
 
-    private static final Pattern NAME = Pattern.compile("(/[a-z0-9-]{1,64}){1,4}\\.[a-z0-9]+");
+    private static final Pattern NAME = Pattern.compile("(/[A-Za-z0-9-]{1,64}){1,4}\\.[a-z0-9]+");
     private static final Map<String, String> TYPES = Map.of(
             "html", "text/html; charset=utf-8",
             "css", "text/css; charset=utf-8",
@@ -62,6 +62,9 @@ public record ConsoleSite(Server server, BooleanSupplier singleSignOn) implement
     /** The ETags of the files that have been read, by their paths. The class path bounds their number. */
     private static final Map<String, String> TAGS = new ConcurrentHashMap<>();
 
+    /** The address of the documentation site, or the empty string if the build had none. */
+    private static final String DOCUMENTATION = documentationAddress();
+
     @Override
     public HttpServerResponse handle(HttpServerRequest request) {
         if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
@@ -71,9 +74,11 @@ public record ConsoleSite(Server server, BooleanSupplier singleSignOn) implement
         String path = request.path().equals("/") ? "/index.html" : request.path();
         if (path.equals("/console.json")) {
             String name = server.name().toLowerCase(Locale.ROOT);
-            return HttpServerResponse.json(
-                            200, Json.object().put("server", name).put("sso", singleSignOn.getAsBoolean()))
-                    .with("Cache-Control", "no-store");
+            var description = Json.object()
+                    .put("server", name)
+                    .put("sso", singleSignOn.getAsBoolean())
+                    .put("documentation", DOCUMENTATION);
+            return HttpServerResponse.json(200, description).with("Cache-Control", "no-store");
         }
         String type = TYPES.get(path.substring(path.lastIndexOf('.') + 1));
         String cached = request.header("If-None-Match");
@@ -86,6 +91,18 @@ public record ConsoleSite(Server server, BooleanSupplier singleSignOn) implement
         }
         String tag = TAGS.computeIfAbsent(path, unused -> tag(content));
         return new HttpServerResponse(tag.equals(cached) ? 304 : 200, headers(type, tag), content);
+    }
+
+    private static String documentationAddress() {
+        Properties addresses = new Properties();
+        try (InputStream file = ConsoleSite.class.getResourceAsStream("addresses.properties")) {
+            if (file != null) {
+                addresses.load(file);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return addresses.getProperty("docs.url", "").strip();
     }
 
     private static String tag(byte[] content) {

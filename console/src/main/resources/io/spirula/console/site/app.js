@@ -1,3 +1,4 @@
+import { pages as documents } from './documents.js';
 import { Frame } from './frame.js';
 import { Login } from './login.js';
 import { pages as s3Pages } from './s3/pages.js';
@@ -9,7 +10,7 @@ const root = document.getElementById('app');
 try {
   await resume();
   const cluster = session.server === 'manager' ? await import('./cluster/pages.js') : null;
-  const pages = cluster ? [...cluster.pages, ...s3Pages, ...cluster.administrationPages] : s3Pages;
+  const pages = [...cluster?.pages ?? [], ...s3Pages, ...cluster?.administrationPages ?? [], ...documents];
   const draw = () => render(session.user ? h(Frame, { pages, Status: cluster?.Status }) : h(Login), root);
   addEventListener('userchange', draw);
   draw();

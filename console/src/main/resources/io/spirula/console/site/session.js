@@ -1,7 +1,10 @@
 import { get, post } from './api.js';
 
-/** The server ('manager' or 'gateway'), whether it offers single sign-on, and the user, who is null before a login. */
-export const session = { server: '', sso: false, user: null };
+/**
+ * The server ('manager' or 'gateway'), whether it offers single sign-on, the address of the documentation site if there
+ * is one, and the user, who is null before a login.
+ */
+export const session = { server: '', sso: false, documentation: '', user: null };
 
 function setUser(user) {
   session.user = user;

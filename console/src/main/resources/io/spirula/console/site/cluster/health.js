@@ -1,4 +1,5 @@
 import { get } from '../api.js';
+import { runbookEntry } from '../documents.js';
 import { may } from '../session.js';
 import { useData } from '../ui/data.js';
 import { formDialog } from '../ui/dialog.js';
@@ -7,7 +8,6 @@ import { table } from '../ui/table.js';
 import { h } from '../ui/view.js';
 import { badge, heading, icon, notice } from '../ui/widgets.js';
 import { command } from './command.js';
-import { runbookEntry } from './documents.js';
 import { problemCard } from './problems.js';
 
 const DETAILS_MAX = 50;

@@ -1,6 +1,5 @@
 import { accounts } from './accounts.js';
 import { disks } from './disks.js';
-import { guide } from './documents.js';
 import { fileSystem, fileSystems } from './file-systems.js';
 import { gateways } from './gateways.js';
 import { health } from './health.js';
@@ -23,6 +22,6 @@ export const pages = [
   ...[
     overview, health, osds, osd, crushBucket, disks, monitors, gateways, pools, pool, pgs, images, image, fileSystems,
   ].map(live),
-  pg, fileSystem, subvolume, guide,
+  pg, fileSystem, subvolume,
 ];
 export const administrationPages = [options, live(log), accounts];

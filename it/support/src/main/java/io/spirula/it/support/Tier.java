@@ -38,6 +38,7 @@ public final class Tier {
         public static final String QUICKSTART = "quickstart";
         public static final String RELEASE = "release";
         public static final String REPLICATION = "replication";
+        public static final String SITE = "site";
 
         private Nightly() {}
 

@@ -350,6 +350,28 @@ class ObjectConsoleTest {
     }
 
     @Test
+    void theDocumentationNeedsNoInternetAndLinksToItsSiteIfThereIsOne() {
+        user.open("/buckets");
+        user.press("Documentation");
+        user.awaitPage("/docs");
+        user.inspect("documentation");
+        assertThat(browser.evaluate("""
+                        Promise.all([...document.querySelectorAll('main td a')].map(a => fetch(`${a.hash.slice(2)}.md`)))
+                          .then(responses => responses.filter(one => one.ok).length)""").asInt())
+                .as("the index's pages, of which the console has all that it links to")
+                .isGreaterThan(50)
+                .isEqualTo(browser.evaluate("document.querySelectorAll('main td a').length")
+                        .asInt());
+        user.open("/docs/COMPATIBILITY");
+        user.awaitText("Compatibility");
+
+        browser.evaluate("import('./session.js').then(m => m.session.documentation = 'https://example.org/docs/')");
+        user.open("/docs/reference/benchmarks");
+        browser.await("document.querySelector('main img').naturalWidth > 0");
+        browser.await("!!document.querySelector('a[href=\"https://example.org/docs/reference/benchmarks.html\"]')");
+    }
+
+    @Test
     void theSitesPageShowsTheReplication() {
         user.open("/sites");
         user.awaitText("No replication to another site");

@@ -99,7 +99,9 @@ class DocumentsTest {
                                 links.add(link.group(1) + ".md" + (link.group(2) == null ? "" : "#" + link.group(2))));
             }
         }
-        assertThat(links).isNotEmpty().allMatch(link -> link.matches("(operate|use|reference)/.*"), "is served");
+        assertThat(links)
+                .isNotEmpty()
+                .allMatch(link -> link.matches("(concepts|operate|reference|tutorials|use)/.*"), "is served");
         for (String link : links) {
             assertThat(resolves(DOCS, link)).as(link).isTrue();
         }

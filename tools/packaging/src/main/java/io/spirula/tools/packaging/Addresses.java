@@ -15,11 +15,15 @@ import java.util.stream.Stream;
 
 /** The project's public addresses, which its owner sets in {@code addresses.properties}. Each may be missing. */
 record Addresses(Map<Address, String> values) {
+    /** The file with the addresses, relative to the checkout. */
+    static final String FILE = "tools/release/addresses.properties";
+
     /** Matches only characters that need no escaping in XML, in JSON or in a Debian control file. */
     private static final String TEXT = "[\\w.:/@+~%=?#-]+";
 
     enum Address {
         URL("https?://" + TEXT),
+        DOCS_URL("https?://" + TEXT),
         SCM_URL("https?://" + TEXT),
         SCM_CLONE(TEXT),
         MAINTAINER_EMAIL("[\\w.+-]+@[\\w.-]+"),

@@ -6,7 +6,6 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.PathMatcher;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,14 +18,9 @@ import java.util.zip.ZipOutputStream;
 /**
  * Writes the parent pom, the BOM and the modules that the BOM lists in the layout of a Maven repository, with the files
  * that Maven Central asks for, except signatures. The modules' jars must be on this JVM's class path.
- *
- * <p>Javadoc runs in this JVM, because Maven's plugin would start a JVM for each module. A module's property
- * {@code javadoc.sources} selects its public API, by globs below {@code src/main/java/io/spirula}.
  */
 final class MavenRepository {
     private static final String CLASS_PATH = System.getProperty("java.class.path");
-    private static final String JAVADOC_OPTIONS = "-locale en_US -quiet -encoding UTF-8 -notimestamp -notree --no-fonts"
-            + " -Xdoclint:all,-missing --add-modules jdk.incubator.vector";
     private static final String NO_API = """
             <!DOCTYPE html>
             <html lang="en"><meta charset="utf-8"><title>@TITLE@</title>
@@ -107,38 +101,19 @@ final class MavenRepository {
 
     private void writeJavadoc(Pom module) throws IOException {
         String title = module.value("name") + " " + version;
-        String own = module.value("properties/javadoc.sources");
-        List<String> sources = new ArrayList<>();
+        String own = Javadoc.globsOf(module);
+        List<Path> sources = new ArrayList<>();
         for (Pom part : withSourcesOf(module)) {
-            String globs = own.isEmpty() ? part.value("properties/javadoc.sources") : own;
-            for (String glob : globs.isEmpty() ? new String[0] : globs.split("\\s+")) {
-                sources.addAll(matching(part.directory().resolve("src/main/java/io/spirula"), glob + ".java"));
-            }
+            sources.addAll(Javadoc.sources(part, own.isEmpty() ? Javadoc.globsOf(part) : own));
         }
         Path pages = Files.createTempDirectory(repository, "javadoc");
         if (sources.isEmpty()) {
             Files.writeString(pages.resolve("index.html"), NO_API.replace("@TITLE@", title));
         } else {
-            List<String> arguments = new ArrayList<>(List.of(JAVADOC_OPTIONS.split(" ")));
-            arguments.addAll(
-                    List.of("-d", pages.toString(), "-cp", CLASS_PATH, "-windowtitle", title, "-doctitle", title));
-            arguments.addAll(sources);
-            ExternalTools.runJdkTool("javadoc", arguments.toArray(String[]::new));
+            Javadoc.write(title, sources, pages);
         }
         pack(List.of(pages), file(module, "-javadoc.jar"));
         DirectoryTreeDeleter.delete(pages);
-    }
-
-    private static List<String> matching(Path directory, String glob) throws IOException {
-        PathMatcher matcher = directory.getFileSystem().getPathMatcher("glob:" + glob);
-        List<String> files = Release.filesBelow(directory).stream()
-                .filter(file -> matcher.matches(directory.relativize(file)))
-                .map(Path::toString)
-                .toList();
-        if (files.isEmpty()) {
-            throw new IOException("javadoc.sources names " + glob + ", which is not in " + directory);
-        }
-        return files;
     }
 
     /** Writes a jar whose bytes depend only on the names and the contents of the files. */

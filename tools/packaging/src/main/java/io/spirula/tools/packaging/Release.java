@@ -21,8 +21,6 @@ import org.cyclonedx.model.Component;
  * this program when all published modules are built.
  */
 public final class Release {
-    private static final String ADDRESSES = "tools/release/addresses.properties";
-
     private Release() {}
 
     public static void main(String[] args) throws IOException {
@@ -30,7 +28,7 @@ public final class Release {
         Path home = checkout.resolve(Distribution.HOME);
         Path output = checkout.resolve("target/release");
         Pom project = Pom.read(checkout);
-        Addresses addresses = Addresses.read(checkout.resolve(ADDRESSES));
+        Addresses addresses = Addresses.read(checkout.resolve(Addresses.FILE));
         DirectoryTreeDeleter.delete(output);
         Files.createDirectories(output);
 
@@ -67,7 +65,7 @@ public final class Release {
     private static List<String> obstaclesToPublishing(Addresses addresses, Path home) {
         List<String> found = new ArrayList<>();
         if (!addresses.missing().isEmpty()) {
-            found.add("Set " + String.join(", ", addresses.missing()) + " in " + ADDRESSES + ".");
+            found.add("Set " + String.join(", ", addresses.missing()) + " in " + Addresses.FILE + ".");
         }
         if (!TrainingLength.wasFull(home)) {
             found.add("The AOT caches are not fully trained: build with ./release, without -D options.");

@@ -35,7 +35,7 @@ class AddressesTest {
                         "https://example.org/code",
                         "scm:git:https://example.org/code.git",
                         "team@example.org");
-        assertThat(addresses.missing()).containsExactly("security.contact", "image.repository");
+        assertThat(addresses.missing()).containsExactly("docs.url", "security.contact", "image.repository");
     }
 
     @ParameterizedTest
