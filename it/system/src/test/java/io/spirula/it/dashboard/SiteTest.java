@@ -116,7 +116,7 @@ class SiteTest {
         follow("nav a", "The Java API", "reference/java-api.html");
         follow("main a", "librados", "api/io/spirula/librados/package-summary.html");
         follow("a", "Documentation", "index.html");
-        browser.evaluate(element("nav span", "Work on the code") + ".click()");
+        browser.evaluate(element("nav span > span", "Work on the code") + ".click()");
         browser.await("document.querySelector('nav a[href$=\"CONTRIBUTING.html\"]').checkVisibility()");
         assertThat(browser.errors()).isEmpty();
     }

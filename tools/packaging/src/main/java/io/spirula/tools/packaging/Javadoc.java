@@ -14,7 +14,7 @@ import java.util.List;
  * <p>Javadoc runs in this JVM, because Maven's plugin would start a JVM for each module.
  */
 final class Javadoc {
-    private static final String OPTIONS = "-locale en_US -quiet -encoding UTF-8 -notimestamp -notree --no-fonts"
+    private static final String OPTIONS = "-locale en_US -quiet -encoding UTF-8 -notimestamp -notree"
             + " -Xdoclint:all,-missing --add-modules jdk.incubator.vector";
 
     private Javadoc() {}

@@ -110,7 +110,7 @@ final class MavenRepository {
         if (sources.isEmpty()) {
             Files.writeString(pages.resolve("index.html"), NO_API.replace("@TITLE@", title));
         } else {
-            Javadoc.write(title, sources, pages);
+            Javadoc.write(title, sources, pages, "--no-fonts");
         }
         pack(List.of(pages), file(module, "-javadoc.jar"));
         DirectoryTreeDeleter.delete(pages);
