@@ -1,5 +1,6 @@
 package io.spirula.it.guide;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
@@ -10,6 +11,8 @@ import io.spirula.it.support.Tier;
 import io.spirula.it.tier.SystemTest;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
+import io.spirula.rbd.Image;
+import io.spirula.rbd.Rbd;
 import io.spirula.testing.InProcessCluster;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -21,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -36,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Compiles and runs every Java example of README.md, docs/use/librados.md and docs/use/rbd.md, and runs the commands of
- * docs/use/vstart.md in a shell.
+ * docs/use/rbd.md, docs/use/snapshots.md and docs/use/vstart.md in a shell.
  */
 @Tag(Tier.Nightly.GUIDES)
 class GuidesTest {
@@ -161,6 +165,48 @@ class GuidesTest {
                 .run("bash", "-euc", commands)
                 .ok();
         assertThat(temp.resolve("web.raw")).hasSize(1L << 30);
+    }
+
+    @Test
+    @SystemTest
+    void theSnapshotsGuideRestoresAnImageAndAnObject() throws IOException {
+        rados.createPool("machines");
+        rados.createPool("texts");
+        Rbd rbd = Rbd.of(rados.ioCtx("machines"));
+        rbd.create("web", 1 << 20);
+        IoCtx texts = rados.ioCtx("texts");
+        Consumer<Bytes> write = data -> {
+            try (Image web = rbd.open("web")) {
+                web.write(0, data);
+            }
+            texts.writeFull(Bytes.of("notes"), data);
+        };
+        Shell shell = new Shell(
+                Map.of("PATH", VstartCluster.BIN + ":" + System.getenv("PATH"), "CEPH_CONF", conf.toString()));
+        GuidePage guide = new GuidePage("use/snapshots.md", temp);
+        List<List<String>> examples = Stream.of("an image", "a pool")
+                .map(subject -> guide.blocks("Take and restore a snapshot of " + subject)
+                        .getFirst()
+                        .replace("disks/", "machines/")
+                        .replace("-p data", "-p texts")
+                        .lines()
+                        .toList())
+                .toList();
+
+        write.accept(Bytes.of("old"));
+        // The first line of each example takes the snapshot.
+        examples.forEach(lines -> shell.run("bash", "-euc", lines.getFirst()).ok());
+        rados.waitForLatestOsdMap();
+        write.accept(Bytes.of("new"));
+        examples.forEach(lines -> shell.run("bash", "-euc", String.join("\n", lines.subList(1, lines.size())))
+                .ok());
+
+        for (String name : List.of("web", "web-monday")) {
+            try (Image image = rbd.open(name)) {
+                assertThat(image.read(0, 3)).as(name).isEqualTo(Bytes.of("old"));
+            }
+        }
+        assertThat(texts.read("notes")).asString(UTF_8).isEqualTo("old");
     }
 
     @Test
