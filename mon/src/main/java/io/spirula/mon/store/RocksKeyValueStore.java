@@ -25,6 +25,7 @@ import org.rocksdb.ChecksumType;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -45,6 +46,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class RocksKeyValueStore implements KeyValueStore {
     private static final Logger LOG = LoggerFactory.getLogger(RocksKeyValueStore.class);
+
+    private static final long BLOCK_CACHE_BYTES = 8 << 20;
+    private static final long MEMTABLE_BYTES = 4 << 20;
 
     private final String where;
     private final Options options;
@@ -134,14 +138,20 @@ public final class RocksKeyValueStore implements KeyValueStore {
                 .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setKeepLogFileNum(2)
-                .setWriteBufferSize(4 << 20)
+                .setWriteBufferSize(MEMTABLE_BYTES)
+                .setMaxWriteBufferNumber(2)
                 .setMaxBackgroundJobs(RocksBackgroundThreads.JOBS)
-                // The version of the format is fixed, so that an older release of the library can open the store.
-                .setCompressionType(CompressionType.LZ4_COMPRESSION)
-                .setTableFormatConfig(new BlockBasedTableConfig()
-                        .setFormatVersion(5)
-                        .setChecksumType(ChecksumType.kXXH3)
-                        .setFilterPolicy(new BloomFilter(10)));
+                .setCompressionType(CompressionType.LZ4_COMPRESSION);
+        // The options get references of their own to the cache and the filter.
+        try (LRUCache cache = new LRUCache(BLOCK_CACHE_BYTES);
+                BloomFilter filter = new BloomFilter(10)) {
+            options.setTableFormatConfig(new BlockBasedTableConfig()
+                    // The version of the format is fixed, so that an older release of the library can open the store.
+                    .setFormatVersion(5)
+                    .setChecksumType(ChecksumType.kXXH3)
+                    .setFilterPolicy(filter)
+                    .setBlockCache(cache));
+        }
         try {
             RocksDB db = RocksDB.open(options, directory.toString());
             return new RocksKeyValueStore(directory.toString(), options, db, mark(directory, db));
@@ -282,6 +292,17 @@ public final class RocksKeyValueStore implements KeyValueStore {
             // This also flushes the memtable, which makes the write-ahead log obsolete.
             all.setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForce);
             db.compactRange(db.getDefaultColumnFamily(), null, null, all);
+        } catch (RocksDBException e) {
+            throw failure(where, e);
+        }
+    }
+
+    /** Returns the native memory of the memtables, the block cache and the open tables. */
+    long memoryBytes() {
+        try {
+            return db.getLongProperty("rocksdb.size-all-mem-tables")
+                    + db.getLongProperty("rocksdb.block-cache-usage")
+                    + db.getLongProperty("rocksdb.estimate-table-readers-mem");
         } catch (RocksDBException e) {
             throw failure(where, e);
         }

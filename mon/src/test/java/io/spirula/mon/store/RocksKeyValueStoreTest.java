@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -187,6 +188,30 @@ class RocksKeyValueStoreTest extends KeyValueStoreContract {
                 ByteBuffer end = ByteBuffer.wrap(all, all.length - 12, 12).order(ByteOrder.LITTLE_ENDIAN);
                 assertThat(end.getInt()).as("format_version").isEqualTo(5);
             }
+        }
+    }
+
+    /** The store gets twice as much data as the bound, and every value is read again after it has left the memtable. */
+    @Test
+    void theMemoryStaysBoundedDuringManyCommitsAndReads() {
+        int commits = 80;
+        int values = 64;
+        byte[] value = new byte[8 << 10];
+        Random random = new Random(1);
+        try (RocksKeyValueStore store = RocksKeyValueStore.create(directory.resolve("busy"))) {
+            for (int commit = 0; commit < commits; commit++) {
+                StoreTransaction transaction = new StoreTransaction();
+                for (int i = 0; i < values; i++) {
+                    random.nextBytes(value);
+                    transaction.put("osdmap", commit + "." + i, Bytes.wrap(value.clone()));
+                }
+                store.apply(transaction);
+            }
+            for (int key = 0; key < commits * values; key++) {
+                assertThat(store.get("osdmap", key / values + "." + key % values))
+                        .isNotNull();
+            }
+            assertThat(store.memoryBytes()).isBetween(4L << 20, 20L << 20);
         }
     }
 

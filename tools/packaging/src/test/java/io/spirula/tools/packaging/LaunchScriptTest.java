@@ -266,6 +266,21 @@ class LaunchScriptTest {
         assertThat(flags).containsPattern(" MaxHeapSize += " + (heapMib << 20) + " ");
     }
 
+    /** A quiet daemon touches a large first heap and many malloc arenas over hours, which looks like a leak. */
+    @ParameterizedTest
+    @CsvSource({"ceph-mon", "spirula-server"})
+    void aDaemonStartsWithASmallHeapAndReturnsFreedNativeMemory(String daemon) throws Exception {
+        Files.writeString(
+                directory.resolve("jdk-25.0.3/bin/java"),
+                "#!/bin/sh\nprintf '%s\\n' \"arenas=$MALLOC_ARENA_MAX\" \"$@\"\n");
+        environment = Map.of("MALLOC_ARENA_MAX", "");
+        assertThat(launch(daemon, "daemon", false))
+                .contains("arenas=2")
+                .anyMatch(word -> word.startsWith("-XX:TrimNativeHeapInterval="))
+                .filteredOn(word -> word.startsWith("-Xms"))
+                .containsExactly("-Xms32m");
+    }
+
     @Test
     void aotCachesNeitherGetNorProvideMachineCode() throws Exception {
         for (String kind : List.of("short", "client", "daemon")) {
