@@ -21,6 +21,8 @@ SETTINGS = dict.fromkeys(MODES, "secure") | {
     "osd_recovery_client_delay": 1,
     "osd_recovery_pause_ratio": 0,
     "osd_max_backfills": 4,
+    # By default, the PG logs would still be growing in the second hour, and hide a leak of their size.
+    "osd_max_pg_log_entries": 250,
 }
 # The clients prefer the unencrypted mode, so the daemons have to refuse it.
 CLIENT_CONF = """
@@ -63,15 +65,24 @@ class Deployment(LocalCluster):
         self.spirula("bootstrap", first.address)
         for host in others:
             self.spirula("add-host", host.address)
-        os.makedirs(self.directory)
-        self.configure(first.run("cat", "/etc/ceph/ceph.conf") + CLIENT_CONF.format(directory=self.directory))
-        with open(f"{self.directory}/keyring", "w") as f:
-            f.write(first.run("cat", "/etc/ceph/ceph.client.admin.keyring"))
+        self.configure_clients()
         self.connect()
         for name, value in self.settings.items():
             self.command("config set", who="global", name=name, value=str(value))
         self.disconnect()
         each(lambda host: host.run("systemctl", "restart", f"ceph-mon@{host.name}"), self.hosts)
+
+    def configure_clients(self):
+        os.makedirs(self.directory, exist_ok=True)
+        first = self.hosts[0]
+        shared = first.run("sed", "/^keyring/d", "/etc/ceph/ceph.conf")
+        with open(self.conf, "w") as f:
+            f.write(shared + CLIENT_CONF.format(directory=self.directory))
+        with open(f"{self.directory}/keyring", "w") as f:
+            f.write(first.run("cat", "/etc/ceph/ceph.client.admin.keyring"))
+
+    def monitors(self):
+        return len(self.hosts)
 
     def create_osds(self):
         each(lambda host: self.spirula("add-osd", host.name, *(host.disks() or ["/srv/osd"])), self.hosts)
@@ -83,3 +94,16 @@ class Deployment(LocalCluster):
         host.append("/etc/ceph/ceph.conf", f"[{name}]\nexporter http port = {GATEWAY_METRICS_PORT}\n")
         host.run("systemctl", "enable", "--now", f"ceph-radosgw@rgw.{host.name}")
         until(f"the gateway of {host.name} listens", lambda: listens(S3_PORT, host.address), PATIENCE)
+
+    def scrape_targets(self):
+        """Returns the part of Prometheus's job that finds the daemons."""
+        return {
+            "http_sd_configs": [
+                {"url": f"http://{host.address}:9283/sd/prometheus/sd-config", "refresh_interval": "30s"}
+                for host in self.hosts
+            ],
+            "static_configs": [
+                {"targets": [f"{host.address}:{GATEWAY_METRICS_PORT}"], "labels": {"instance": f"{host.name}:rgw"}}
+                for host in self.gateways
+            ],
+        }

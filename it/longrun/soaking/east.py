@@ -14,6 +14,8 @@ ERASURE_CODED = {"coded": 8, "images-coded": 16}
 class East(Deployment):
     """Three hosts. The first one has a daemon of each kind, the second another MDS, and the third another gateway."""
 
+    MDS_PREFIX = ""
+
     def __init__(self, directory, hosts):
         super().__init__(directory, hosts, gateways=hosts[::2])
         self.mds_hosts = hosts[:2]
@@ -32,29 +34,45 @@ class East(Deployment):
                 self.command("osd pool application enable", pool=pool, app="rbd" if "images" in pool else "soak")
         self.command("mgr module enable", module="prometheus")
 
+    def create_mds(self, host):
+        self.spirula("add-mds", host.name)
+
     def create_file_system(self):
-        each(lambda host: self.spirula("add-mds", host.name), self.mds_hosts)
+        each(self.create_mds, self.mds_hosts)
         self.command("fs new", fs_name="files", metadata="files-meta", data="files-data")
 
     def active_mds(self):
         """Returns the host and the gid of the active metadata server, or None. Each failover changes the gid."""
         daemons = self.ask("fs get", fs_name="files")["mdsmap"]["info"].values()
-        return next(((d["name"], d["gid"]) for d in daemons if d["state"] == "up:active"), None)
+        active = (daemon for daemon in daemons if daemon["state"] == "up:active")
+        return next(((daemon["name"].removeprefix(self.MDS_PREFIX), daemon["gid"]) for daemon in active), None)
 
     def activate_mds(self, host):
-        if until("an MDS is active", self.active_mds, PATIENCE)[0] != host.name:
-            self.command("mds fail", role_or_gid="files:0")
+        """Lets the monitors replace the active MDS by that of a host, which they prefer until then."""
+
+        def is_active():
+            return until("an MDS is active", self.active_mds, PATIENCE)[0] == host.name
+
+        if not is_active():
+            option = {"who": f"mds.{self.MDS_PREFIX}{host.name}", "name": "mds_join_fs"}
+            self.command("config set", **option, value="files")
+            until(f"the MDS of {host.name} is active", is_active, PATIENCE)
+            self.command("config rm", **option)
             self.await_health()
 
     def leader(self):
-        return self.ask("quorum_status")["quorum_leader_name"]
+        """Returns the name of the leading monitor's host."""
+        status = self.ask("quorum_status")
+        address = next(mon["addr"] for mon in status["monmap"]["mons"] if mon["name"] == status["quorum_leader_name"])
+        return next(host.name for host in self.hosts if address.startswith(f"{host.address}:"))
 
     def why_not_redundant(self):
         """Describes what has not recovered yet. If the text is empty, the cluster can take another fault."""
         status = self.ask("status")
         found = [self.why_unclean()]
-        found += ["a monitor is down"] if len(status["quorum"]) < len(self.hosts) else []
-        found += [] if self.active_mds() and self.ask("fs dump")["standbys"] else ["an MDS is missing"]
+        found += ["a monitor is down"] if len(status["quorum"]) < self.monitors() else []
+        has_standbys = len(self.ask("fs dump")["standbys"]) >= len(self.mds_hosts) - 1
+        found += [] if self.active_mds() and has_standbys else ["an MDS is missing"]
         found += [f"no gateway on {host.name}" for host in self.gateways if not listens(S3_PORT, host.address)]
         for pool in self.ask("osd dump")["pools"]:
             if not pool["pg_num"] == pool["pg_placement_num"] == pool["pg_num_target"]:

@@ -1,15 +1,17 @@
 """The faults. Each one lasts until its alerts fire, and must end with HEALTH_OK."""
 import contextlib
+import re
 import signal
 import time
 
-from harness.checks import expect
+from harness.checks import expect, until
 from harness.console import say
 from harness.processes import run
 
 from scrubs import await_pg_num
 
-from .lab import PATIENCE
+from . import servers
+from .lab import PATIENCE, is_mounted
 
 HOST_ALERTS = {"CephOSDHostDown", "CephMonDownQuorumAtRisk"}
 # Each fault's alerts, and the prefix of the units of its host whose processes may end.
@@ -24,12 +26,25 @@ FAULTS = {
     "cut": (HOST_ALERTS, None),
     "pg_num": (set(), None),
 }
+# A host with one of the five monitors does not put the quorum at risk.
+SERVER_ALERTS = {"CephOSDHostDown", "CephMonDown"}
+SERVER_FAULTS = {
+    "restart": (set(), servers.UNIT),
+    "host": (SERVER_ALERTS, servers.UNIT),
+    "disk": ({"CephOSDDown"}, ("osd.", "mon.")),
+    "pause": (SERVER_ALERTS, None),
+    "cut": (SERVER_ALERTS, None),
+    "pg_num": (set(), None),
+}
+STOPPED = re.compile(r"^(.* (\S+) \S*Supervisor: stopped: .*)", re.MULTILINE)
 SILENT_HOST = {"host", "pause", "cut"}
 WHOLE_HOST = {"restart", *SILENT_HOST}
 
 
 class Faults:
     """Each fault is a method that takes a host, and returns a context in which the fault is present."""
+
+    KINDS = FAULTS
 
     def __init__(self, testbed, prometheus, rng):
         self.lab, self.cluster, self.zones = testbed.lab, testbed.east, testbed.zones
@@ -42,7 +57,7 @@ class Faults:
 
     def inject(self, fault, host):
         """Returns the seconds from the end of the fault to HEALTH_OK."""
-        alerts, victims = FAULTS[fault]
+        alerts, victims = self.KINDS[fault]
         self.prometheus.await_silence(alerts)
         with self.ending([host] if victims else [], victims):
             with self.zones.disturbed([host] if fault in {"gateway", *WHOLE_HOST} else [], fault in SILENT_HOST):
@@ -64,9 +79,13 @@ class Faults:
         finally:
             self.note_ended(lambda name, unit: name in [host.name for host in hosts] and unit.startswith(prefix))
 
-    def note_ended(self, is_planned=lambda host, unit: False):
+    def ended(self):
+        """Returns the host and the name of each daemon that has ended since the last call."""
         before, self.processes = self.processes, self.lab.processes()
-        for (host, unit), _ in before.items() - self.processes.items():
+        return [daemon for daemon, _ in before.items() - self.processes.items()]
+
+    def note_ended(self, is_planned=lambda host, unit: False):
+        for host, unit in self.ended():
             if not is_planned(host, unit):
                 self.unplanned.append(f"{unit} on {host} before {time.strftime('%H:%M:%S')}")
                 say(f"WRONG: {unit} on {host} has ended")
@@ -130,6 +149,34 @@ class Faults:
             self.cluster.command("osd pool set", pool=pool, var="pg_num", val=str(number))
         await_pg_num(self.cluster)
         return contextlib.nullcontext()
+
+
+class ServerFaults(Faults):
+    """The faults of hosts that run `spirula server`. A server restarts its failed daemons, and only its log tells."""
+
+    KINDS = SERVER_FAULTS
+
+    def __init__(self, testbed, prometheus, rng):
+        super().__init__(testbed, prometheus, rng)
+        self.failures = self.logged_failures()
+
+    def logged_failures(self):
+        return {(host.name, *found) for host in self.lab.hosts for found in STOPPED.findall(host.journal())}
+
+    def ended(self):
+        before, self.failures = self.failures, self.logged_failures()
+        return super().ended() + [(host, daemon) for host, _, daemon in self.failures - before]
+
+    def disk(self, host):
+        host.fail_disk(device := self.rng.choice(host.disks()))
+        return undone_by(self.replace_disk, host, device)
+
+    def replace_disk(self, host, device):
+        directory = servers.mount_points(host)[device]
+        host.run("sh", "-c", f"until umount {directory}; do sleep 1; done")
+        until(f"the server of {host.name} lets go of {directory}", lambda: not is_mounted(device), PATIENCE)
+        servers.mount_empty(host, device)
+        host.run("spirula", "replace-disk", directory)
 
 
 def undone_by(function, *arguments):

@@ -35,6 +35,20 @@ def loop_devices(file):
     return run("losetup", "--noheadings", "--output=NAME", "--associated", file).split()
 
 
+def fail_file_system(directory):
+    """Makes all I/O on an ext4 file system fail. It loses the data that was not synced."""
+    descriptor = os.open(directory, os.O_RDONLY)
+    try:
+        fcntl.ioctl(descriptor, EXT4_IOC_SHUTDOWN, struct.pack("I", NO_LOG_FLUSH))
+    finally:
+        os.close(descriptor)
+
+
+def is_mounted(device):
+    """Returns whether any process in any mount namespace still holds the file system."""
+    return os.path.exists(f"/sys/fs/ext4/{os.path.basename(device)}")
+
+
 class Lab:
     """The hosts h1 to h4, whose files are in `directory`."""
 
@@ -65,16 +79,15 @@ class Lab:
         found = {}
         for pid in filter(str.isdigit, os.listdir("/proc")):
             with contextlib.suppress(OSError), open(f"/proc/{pid}/cgroup") as groups:
-                unit = re.search(rf"/{self.network}/(h\d)/.*/(ceph-\w+@.*)\.service", groups.read())
+                unit = re.search(rf"/{self.network}/(h\d)/.*/(ceph-\w+@.*|spirula)\.service", groups.read())
                 if unit and os.readlink(f"/proc/{pid}/exe").endswith("/java"):
                     found[unit.groups()] = int(pid)
         return found
 
     def save_journals(self, directory):
         for host in self.hosts:
-            journal = f"{self.directory}/{host.name}/upper/var/log/journal"
             with open(f"{directory}/{host.name}.log", "w") as f:
-                f.write(attempt("journalctl", "--merge", "--directory", journal, errors="replace").stdout)
+                f.write(host.journal())
 
     def destroy(self):
         """Ends the hosts, whose mounts end with them, and deletes their disks."""
@@ -101,6 +114,11 @@ class Host:
         """Copies a file to the host, and returns its path there."""
         self.lab.call("copy", self.number, file, target := f"/root/{os.path.basename(file)}")
         return target
+
+    def journal(self):
+        """Returns the system's log, also while the host is down."""
+        directory = f"{self.lab.directory}/{self.name}/upper/var/log/journal"
+        return attempt("journalctl", "--merge", "--directory", directory, errors="replace").stdout
 
     def add_disk(self, mib):
         with open(file := f"{self.lab.directory}/disk-{self.name}-{len(self.disks())}", "w") as f:
@@ -131,18 +149,19 @@ class Host:
         """Passes or drops all packets of the host. Its interface stays up."""
         run("ip", "link", "set", f"vb-{self.name}", *(["master", "hosts"] if connected else ["nomaster"]))
 
+    def fail_disk(self, device):
+        directory = self.run("findmnt", "--first-only", "--noheadings", "--output=TARGET", device).strip()
+        with open(f"{self.lab.directory}/{self.name}/pid") as f:
+            systemd = run("ps", "-o", "pid=", "--ppid", f.read().strip()).strip()
+        path = f"/proc/{systemd}/root{directory}"
+        expect(os.stat(path).st_dev == os.stat(device).st_rdev, f"{path} is not on {device}")
+        fail_file_system(path)
+
     def cut_power(self):
-        """Ends the host without a word to its peers. The OSDs' disks lose the data that was not synced."""
+        """Ends the host without a word to its peers. Its disks lose the data that was not synced."""
         self.signal_daemons(signal.SIGSTOP)
         run("ip", "link", "delete", f"vb-{self.name}")
-        disks = {os.stat(device).st_rdev for device in self.disks()}
-        for directory in glob.glob(f"/proc/{min(self.daemons().values())}/root/var/lib/ceph/osd/ceph-*"):
-            descriptor = os.open(directory, os.O_RDONLY)
-            try:
-                expect(os.fstat(descriptor).st_dev in disks, f"{directory} is not on a disk of {self.name}")
-                fcntl.ioctl(descriptor, EXT4_IOC_SHUTDOWN, struct.pack("I", NO_LOG_FLUSH))
-            finally:
-                os.close(descriptor)
+        for device in self.disks():
+            self.fail_disk(device)
         self.lab.call("kill", self.number)
-        mounted = [f"/sys/fs/ext4/{os.path.basename(device)}" for device in self.disks()]
-        until("the disks are unmounted", lambda: not any(map(os.path.exists, mounted)), PATIENCE)
+        until("the disks are unmounted", lambda: not any(map(is_mounted, self.disks())), PATIENCE)

@@ -1,26 +1,59 @@
-"""Samples the resident memory of the daemons, and checks that it is flat."""
+"""Samples the resident and the live memory of the daemons' processes, and checks that both are flat."""
 import collections
 import contextlib
+import re
+import statistics
 import time
+from xml.etree import ElementTree
 
 from harness import charts
 from harness.checks import expect
 from harness.processes import resident_mib
 
+from . import servers
+from .threads import each
+
 TOLERATED_GROWTH = 1.1
-KINDS = ["leading monitor and manager", "OSD", "active MDS", "gateway"]
+KINDS, SERVER = ["leading monitor and manager", "OSD", "active MDS", "gateway"], "the leading server"
+JCMD = "/usr/lib/spirula/lib/runtime/bin/jcmd", "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC"
+KEPT_CLASSES = 60
 
 
 def peak(points):
     return max(mib for _, mib in points)
 
 
+def median(points):
+    return round(statistics.median(mib for _, mib in points), 1)
+
+
+def allocated_bytes(malloc_info):
+    """Returns the bytes in use according to glibc's malloc_info(3), without the free chunks that malloc keeps."""
+    totals = ElementTree.fromstring(malloc_info).findall("*[@size]")
+    size = {total.get("type"): int(total.get("size")) for total in totals}
+    return size["current"] - size["fast"] - size["rest"] + size["mmap"]
+
+
+def inspect(host, pid):
+    """Collects a JVM's garbage. Returns the histogram of its live objects, and the bytes that it has from malloc."""
+    with open(f"/proc/{pid}/status") as f:
+        on_host = re.search(r"NSpid:.*\s(\d+)", f.read())[1]
+    histogram = host.run(*JCMD, on_host, "GC.class_histogram")
+    malloc_info = host.run(*JCMD, on_host, "System.native_heap_info")  # The dead direct buffers are freed by now.
+    return histogram.splitlines(), allocated_bytes(malloc_info[malloc_info.index("<malloc") :])
+
+
 class Memory:
-    """Times are minutes since the creation. `half` is the start of the second half."""
+    """Times are minutes since the creation. `half` is the start of the second half.
+
+    Live memory has two parts: the heap after a full collection, and the native memory, which is all that the process
+    has from malloc: direct buffers, RocksDB's memtables and caches, and the JVM's own tables.
+    """
 
     def __init__(self, lab, cluster, half):
         self.lab, self.cluster, self.half, self.began = lab, cluster, half, time.monotonic()
-        self.samples, self.last, self.roles = collections.defaultdict(list), 0, []
+        self.resident, self.heap, self.native = (collections.defaultdict(list) for _ in range(3))
+        self.last, self.roles, self.histograms = 0, [], []
 
     def now(self):
         return (time.monotonic() - self.began) / 60
@@ -30,7 +63,18 @@ class Memory:
         for (host, unit), pid in self.lab.processes().items():
             with contextlib.suppress(OSError):
                 point = self.last, resident_mib(pid)
-                self.samples[host, unit, pid].append(point)
+                self.resident[host, unit, pid].append(point)
+
+    def sample_live(self):
+        """Measures the live memory. No fault may be present, because all processes must answer."""
+        each(self.sample_host, self.lab.hosts)
+
+    def sample_host(self, host):
+        for unit, pid in host.daemons().items():
+            histogram, native = inspect(host, pid)
+            self.heap[host.name, unit, pid].append((self.now(), int(histogram[-1].split()[-1]) / 2**20))
+            self.native[host.name, unit, pid].append((self.now(), native / 2**20))
+            self.histograms += [f"{unit} on {host.name}, minute {self.now():.1f}", *histogram[1:KEPT_CLASSES], ""]
 
     def sample_roles(self):
         """Notes the roles from the last sample before half time on. Unlike `sample`, this waits during an election."""
@@ -38,54 +82,93 @@ class Memory:
         self.roles = [*self.roles, roles] if self.now() > self.half else [roles]
 
     def survivors(self):
-        """Returns the samples of the cluster's processes that have lived through the whole second half."""
+        """Returns the host, the unit and the pid of the cluster's processes that have lived through the second half."""
         hosts = [host.name for host in self.cluster.hosts]
-        return {
-            unit: points
-            for (host, unit, _), points in sorted(self.samples.items())
-            if host in hosts and points[0][0] <= self.half < points[-1][0] == self.last
-        }
+        return [
+            process
+            for process, points in sorted(self.resident.items())
+            if process[0] in hosts and points[0][0] <= self.half < points[-1][0] == self.last
+        ]
 
-    def unit_prefix(self, kind):
-        if kind == "active MDS":
-            active = {mds for _, mds in self.roles}
-            expect(len(active) == 1 and None not in active, f"no MDS was active in the whole second half: {active}")
-            return f"ceph-mds@{active.pop()[0]}"
-        leader = collections.Counter(leader for leader, _ in self.roles).most_common(1)[0][0]
-        return {"OSD": "ceph-osd", "gateway": "ceph-radosgw"}.get(kind, f"ceph-mon@{leader}")
+    def leader(self):
+        return collections.Counter(leader for leader, _ in self.roles).most_common(1)[0][0]
 
-    def check_second_half(self, kind):
+    def active_mds(self):
+        active = {mds for _, mds in self.roles}
+        expect(len(active) == 1 and None not in active, f"no MDS was active in the whole second half: {active}")
+        return active.pop()[0]
+
+    def survivors_of(self, kind):
+        if kind == SERVER:
+            expect(self.leader() == self.active_mds(), "the leading monitor's server has not had the active MDS")
+            prefix = f"{servers.UNIT} on {self.leader()}"
+        elif kind == "active MDS":
+            prefix = f"ceph-mds@{self.active_mds()}"
+        else:
+            prefix = {"OSD": "ceph-osd", "gateway": "ceph-radosgw"}.get(kind, f"ceph-mon@{self.leader()}")
+        found = [process for process in self.survivors() if title(process).startswith(prefix)]
+        expect(found, "no such process has lived through the second half")
+        return found
+
+    def second_half(self, points):
+        """Returns the samples of the second half, and the number of those in a third of it."""
+        late = [point for point in points if point[0] >= self.half]
+        expect(len(late) >= 3, "the second half is too short")
+        return late, len(late) // 3
+
+    def check_resident(self, kind):
         """Compares the peak in the first third of the second half with the peak in its rest."""
-        prefix, peaks = self.unit_prefix(kind), {}
-        for unit, points in self.survivors().items():
-            if unit.startswith(prefix):
-                late = [point for point in points if point[0] >= self.half]
-                expect(len(late) >= 3, "the second half is too short")
-                peaks[unit] = peak(late[: len(late) // 3]), peak(late[len(late) // 3 :])
-        expect(peaks, "no such process has lived through the second half")
+        peaks = {}
+        for process in self.survivors_of(kind):
+            late, third = self.second_half(self.resident[process])
+            peaks[title(process)] = peak(late[:third]), peak(late[third:])
         return judge(peaks)
+
+    def check_live(self, kind):
+        """Compares the median in the first third of the second half with the median in its last third."""
+        medians = {}
+        for process in self.survivors_of(kind):
+            for part, samples in (("heap", self.heap), ("native memory", self.native)):
+                late, third = self.second_half(samples[process])
+                medians[f"{part} of {title(process)}"] = median(late[:third]), median(late[-third:])
+        return judge(medians)
 
     def check_old_processes(self):
         """Compares the last quarter of each life of half an hour or more with the time before, at both sites."""
         peaks = {
-            f"{unit} on {host} from minute {points[0][0]:.0f}": (peak(points[:split]), peak(points[split:]))
-            for (host, unit, _), points in sorted(self.samples.items())
+            f"{title(process)} from minute {points[0][0]:.0f}": (peak(points[:split]), peak(points[split:]))
+            for process, points in sorted(self.resident.items())
             if points[-1][0] - points[0][0] >= 30 and (split := len(points) * 3 // 4)
         }
         return judge(peaks) or "no process is that old"
 
     def save(self, directory):
+        parts = {"resident": self.resident, "heap": self.heap, "native": self.native}
         with open(f"{directory}/memory.tsv", "w") as f:
-            print("host", "unit", "pid", "minute", "MiB", sep="\t", file=f)
-            for process, points in sorted(self.samples.items()):
-                for minute, mib in points:
-                    print(*process, f"{minute:.2f}", mib, sep="\t", file=f)
-        title = "Resident memory of the processes that lived through the second half"
-        charts.lines(f"{directory}/memory.svg", title, "minutes", "MiB", self.survivors())
+            print("part", "host", "unit", "pid", "minute", "MiB", sep="\t", file=f)
+            for part, samples in parts.items():
+                for process, points in sorted(samples.items()):
+                    for minute, mib in points:
+                        print(part, *process, f"{minute:.2f}", f"{mib:.1f}", sep="\t", file=f)
+        with open(f"{directory}/histograms.txt", "w") as f:
+            print(*self.histograms, sep="\n", file=f)
+        series = {
+            f"{title(process)}, {part}": samples[process]
+            for process in self.survivors()
+            for part, samples in parts.items()
+            if samples[process]
+        }
+        caption = "Memory of the processes that lived through the second half"
+        charts.lines(f"{directory}/memory.svg", caption, "minutes", "MiB", series)
 
 
-def judge(peaks):
-    text = ", ".join(f"{name}: {before} then {after} MiB" for name, (before, after) in peaks.items())
-    grown = [name for name, (before, after) in peaks.items() if after > TOLERATED_GROWTH * before]
-    expect(not grown, f"the memory of {', '.join(grown)} grows; {text}")
+def title(process):
+    host, unit, _ = process
+    return f"{unit} on {host}"
+
+
+def judge(pairs):
+    text = ", ".join(f"{name}: {before} then {after} MiB" for name, (before, after) in pairs.items())
+    grown = [name for name, (before, after) in pairs.items() if after > TOLERATED_GROWTH * before]
+    expect(not grown, f"growing: {', '.join(grown)}; {text}")
     return text

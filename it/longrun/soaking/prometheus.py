@@ -8,7 +8,6 @@ from harness.checks import until
 from harness.ports import free_port, listens
 from harness.processes import spawn
 
-from .deployment import GATEWAY_METRICS_PORT
 from .lab import PATIENCE
 
 RULES = "/etc/prometheus/ceph/ceph_default_alerts.yml"
@@ -21,14 +20,7 @@ def configuration(cluster):
     job = {
         "job_name": "ceph",
         "honor_labels": True,
-        "http_sd_configs": [
-            {"url": f"http://{host.address}:9283/sd/prometheus/sd-config", "refresh_interval": "30s"}
-            for host in cluster.hosts
-        ],
-        "static_configs": [
-            {"targets": [f"{host.address}:{GATEWAY_METRICS_PORT}"], "labels": {"instance": f"{host.name}:rgw"}}
-            for host in cluster.gateways
-        ],
+        **cluster.scrape_targets(),
         "metric_relabel_configs": [
             dict(source_labels=["instance", "__name__"], regex=CLUSTER_SERIES, target_label="instance", replacement="")
         ],

@@ -32,14 +32,18 @@ class Schedule:
         while True:
             yield from self.faults.rng.sample(others, len(others))
 
-    def run(self, report):
-        """Injects faults until the time is over. After a failure, it goes on if the cluster can take more."""
+    def run(self, report, in_between):
+        """Injects faults until the time is over, and calls a function after each one.
+
+        After a failure, it goes on if the cluster can take more.
+        """
         for fault, host in self.turns():
             if time.monotonic() >= self.end:
                 return f"{(time.monotonic() - self.began) / 60:.1f} minutes"
             if not report.guard(f"{title(fault, host)} at {time.strftime('%H:%M:%S')}", self.inject, fault, host):
                 why = self.cluster.why_not_redundant
                 until("the cluster can take another fault", lambda: not why(), 2 * PATIENCE, 3, why)
+            report.guard(f"after {title(fault, host)}", in_between)
 
     def inject(self, fault, host):
         if time.monotonic() >= self.third:

@@ -5,6 +5,7 @@ from . import balance
 from .deployment import Deployment
 from .east import East
 from .lab import Lab
+from .servers import EastServers, Servers
 from .threads import each
 from .wiretap import Wiretap
 from .zones import Zones
@@ -13,10 +14,13 @@ ONE_COPY = {"osd_pool_default_size": 1, "osd_pool_default_min_size": 1}
 
 
 class Testbed:
-    def __init__(self, directory):
+    """Each host runs separate daemons, or `spirula server` if `has_servers` is true."""
+
+    def __init__(self, directory, has_servers=False):
+        east, west = (EastServers, Servers) if has_servers else (East, Deployment)
         self.lab = Lab(f"{directory}/lab")
-        self.east = East(f"{directory}/east", self.lab.hosts[:3])
-        self.west = Deployment(f"{directory}/west", self.lab.hosts[3:], self.lab.hosts[3:], ONE_COPY)
+        self.east = east(f"{directory}/east", self.lab.hosts[:3])
+        self.west = west(f"{directory}/west", self.lab.hosts[3:], self.lab.hosts[3:], ONE_COPY)
         self.clusters, self.zones, self.wiretap = [self.east, self.west], None, None
 
     def create(self, package, cache, disk_mib):
@@ -28,10 +32,10 @@ class Testbed:
         self.lab.enter()
         each(lambda host: host.install(package), self.lab.hosts)
         say("the package is installed")
-        each(Deployment.create_monitors, self.clusters)
+        each(lambda cluster: cluster.create_monitors(), self.clusters)
         say("the monitors run")
         self.wiretap = Wiretap()
-        each(Deployment.create_osds, self.clusters)
+        each(lambda cluster: cluster.create_osds(), self.clusters)
         say("the OSDs run")
         self.connect()
         each(lambda step: step(), [self.create_pools, self.create_zones])

@@ -9,7 +9,8 @@ from harness.checks import expect
 from .lab import CLIENTS
 from .threads import Repeater
 
-ETH_P_ALL, SO_ATTACH_FILTER, TCP_HEADER, MONITOR_PORT, SECURE = 3, 26, 34, 3300, 2
+ETH_P_ALL, SO_ATTACH_FILTER, TCP_HEADER, SECURE = 3, 26, 34, 2
+MONITOR_PORTS = 3300, *range(7482, 7490)
 # AUTH_DONE is the server's last unencrypted frame. It answers a request, so it starts a TCP segment. Its preamble of 32
 # bytes has the tag 6, one segment, and zeros for the unused segments. The global id and the mode follow.
 FILTER = [
@@ -52,7 +53,7 @@ class Wiretap:
         expect(not plain, f"unencrypted connections were accepted by {', '.join(plain)}")
         counts = collections.Counter(
             ("libraries" if client == CLIENTS else "hosts" if client.startswith("10.99.") else "kernel")
-            + (" to monitors" if port == MONITOR_PORT else " to other daemons")
+            + (" to monitors" if port in MONITOR_PORTS else " to other daemons")
             for _, port, client, *_ in self.connections
         )
         text = ", ".join(f"{kind} {count}" for kind, count in sorted(counts.items()))
