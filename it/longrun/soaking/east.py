@@ -20,11 +20,11 @@ class East(Deployment):
         super().__init__(directory, hosts, gateways=hosts[::2])
         self.mds_hosts = hosts[:2]
 
-    def create_pools(self):
+    def create_pools(self, replicated=REPLICATED, erasure_coded=ERASURE_CODED):
         self.command("osd set-require-min-compat-client", version="luminous")
         self.command("osd erasure-code-profile set", name="k2", profile=["k=2", "m=1", "crush-failure-domain=host"])
-        for pool, pgs in (REPLICATED | ERASURE_CODED).items():
-            if pool in REPLICATED:
+        for pool, pgs in (replicated | erasure_coded).items():
+            if pool in replicated:
                 self.command("osd pool create", pool=pool, pg_num=pgs)
             else:
                 self.command("osd pool create", pool=pool, pg_num=pgs, pool_type="erasure", erasure_code_profile="k2")
