@@ -13,6 +13,11 @@ if ls /etc/ceph/dmcrypt/[ob]* > /dev/null 2>&1 && ! dpkg-deb --contents "$1" | g
   echo "this package cannot unlock the host's encrypted disks" >&2
   exit 1
 fi
+# After an interrupted installation, dpkg skips prerm, and the package of release 0.1 has no preinst.
+# shellcheck disable=SC2016 # dpkg-query expands the field.
+case $(dpkg-query --show --showformat '${db:Status-Status}' spirula 2> /dev/null) in
+  half-installed | unpacked) systemctl stop ceph.target 'ceph-*@*.service' ;;
+esac
 for _ in $(seq 120); do
   output=$(dpkg --force-confold --install "$1" 2>&1) && { rm "$1"; exit 0; }
   case $output in *'locked by another process'*) sleep 5 ;; *) break ;; esac

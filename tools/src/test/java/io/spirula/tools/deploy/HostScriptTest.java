@@ -127,6 +127,19 @@ class HostScriptTest {
     }
 
     @Test
+    void theDaemonsStopBeforeAnInterruptedInstallationIsRepeated() {
+        String standIns = "PATH=%s:$PATH\ndpkg() { true; }\nrm() { true; }\n".formatted(directory);
+        for (String status : List.of("installed", "half-installed", "unpacked")) {
+            local.run("cd %s; echo echo %s > dpkg-query; chmod +x dpkg-query".formatted(directory, status));
+
+            String output = runBelowTheDirectory(standIns + HostScript.INSTALL_PACKAGE.with("new.deb"))
+                    .out();
+
+            assertThat(output.contains("systemctl stop ceph.target")).as(status).isEqualTo(!status.equals("installed"));
+        }
+    }
+
+    @Test
     void aMonitorKeepsItsWrappingKeyAndGetsItsFirstKeysFromMemory() {
         String standIn = "chown() { true; }\n";
         String script = HostCommands.firstMonitor("h1", "10.0.0.1", "file:/key", new SecureRandom(), Instant.EPOCH);

@@ -14,9 +14,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Installs empty packages below a directory, with the real dpkg and the hook that runs check-version.sh. */
+/** Installs empty packages below a directory, with the real dpkg and the scripts that guard an upgrade. */
 @Tag(Tier.CI)
-class CheckVersionScriptTest {
+class PackageUpgradeTest {
     private static final Path FILES = Path.of("src/main/dist/debian");
     private static final String FUNCTIONS = """
         pack() {
@@ -79,6 +79,17 @@ class CheckVersionScriptTest {
         assertThat(run("pack other 0.0.1 b; hooked -i b.deb")).contains("Setting up other");
         assertThat(run("pack spirula 0.2.0 b; hooked -i b.deb")).endsWith("0.2.0");
         assertThat(run("pack spirula 0.3.0 b 0.2.0; hooked -i b.deb")).endsWith("0.3.0");
+    }
+
+    @Test
+    void theDaemonsStopWhenAnInterruptedInstallationIsRepeated() throws Exception {
+        String output = run("""
+            mkdir -p bin b/DEBIAN; cp %s/DEBIAN/pre* b/DEBIAN; pack spirula 0.2.2 b
+            echo 'echo systemctl $*' > bin/systemctl; touch bin/dpkg-maintscript-helper; chmod +x bin/*
+            sed -i 's/ok installed/reinstreq half-installed/' root/db/status
+            PATH=$PWD/bin:$PATH; hooked --force-script-chrootless -i b.deb""".formatted(FILES.toAbsolutePath()));
+
+        assertThat(output).contains("systemctl stop ceph.target").endsWith("0.2.2");
     }
 
     @Test
