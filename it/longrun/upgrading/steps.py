@@ -107,13 +107,18 @@ class Steps:
             if host is second:
                 first.run("systemctl", "stop", f"ceph-mon@{first.name}")
             until(f"{host.name} leads", lambda host=host: self.east.leader() == host.name, PATIENCE)
-            if self.east.active_mds()[0] != host.name:
+            if not self.serves_files(host):
+                until("an MDS stands by", lambda: self.east.ask("fs dump")["standbys"], PATIENCE)
                 self.east.command("mds fail", role_or_gid="files:0")
+                until(f"{host.name} serves the files", lambda host=host: self.serves_files(host), PATIENCE)
             self.load.await_operations(OPERATIONS)
         first.run("systemctl", "start", f"ceph-mon@{first.name}")
         self.sites.await_redundancy()
         scrubs = [scrub() for scrub in self.sites.scrubs().values()]
         return f"{first.name} runs {package.version} beside {other.version}; {', '.join(scrubs)}"
+
+    def serves_files(self, host):
+        return until("an MDS is active", self.east.active_mds, PATIENCE)[0] == host.name
 
     def start_upgrade(self, cluster, package, *options):
         host = cluster.hosts[0]
