@@ -17,7 +17,7 @@ refuse() {
 check() {
   # 'spirula upgrade' has checked the cluster. That of release 0.1 sets no variable, but it uses this path too.
   [ "$1" != /var/cache/spirula-upgrade.deb ] || return 0
-  # shellcheck disable=SC2046 # The fields are words.
+  # shellcheck disable=SC2016,SC2046 # dpkg-deb expands the fields, which are words.
   set -- $(dpkg-deb --show --showformat '${Package} ${Version} ${Spirula-Upgrades-From}' "$1" 2> /dev/null)
   [ "${1-}" = spirula ] || return 0
   version=$2
@@ -33,6 +33,6 @@ tr '\0' '\n' < "/proc/$1/cmdline" | while read -r word; do
   case $word in
     -R | --recursive) is_recursive=yes ;;
     -*) ;;
-    *) [ -f "$word" ] && echo "$word" || { [ -n "${is_recursive-}" ] && find -L "$word" -name '*.deb'; } ;;
+    *) if [ -n "${is_recursive-}" ]; then find -L "$word" -name '*.deb'; else echo "$word"; fi ;;
   esac
 done | while read -r file; do check "$file"; done
