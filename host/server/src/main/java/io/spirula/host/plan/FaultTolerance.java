@@ -97,14 +97,25 @@ public record FaultTolerance(int serving, int keeping) {
                 .flatMap(pg -> pg.up().stream())
                 .filter(osd -> osd != UpActing.NONE)
                 .collect(Collectors.groupingBy(devices(state)));
-        // A CRUSH weight is in TiB, with 16 bits after the point.
         double shardBytes = shards.values().stream()
-                .mapToDouble(osds -> Objects.requireNonNullElse(map.crushMap().itemWeight(osds.getFirst()), 0)
-                        * 0x1p24
-                        / osds.size())
+                .mapToDouble(osds -> deviceBytes(map, osds.getFirst()) / osds.size())
                 .min()
                 .orElse(0);
-        return (long) (shardBytes * pool.pgNum() * PoolPlan.needed(map, pool) * map.fullRatio());
+        // The shards of an absent directory will need room again, so the space that they leave does not count.
+        double allBytes = IntStream.range(0, map.maxOsd())
+                .boxed()
+                .collect(Collectors.toMap(devices(state), osd -> deviceBytes(map, osd), Math::max))
+                .values()
+                .stream()
+                .reduce(0.0, Double::sum);
+        return (long) (Math.min(shardBytes * pool.pgNum(), allBytes / pool.size())
+                * PoolPlan.needed(map, pool)
+                * map.fullRatio());
+    }
+
+    /** Returns the size of an OSD's device. A CRUSH weight is in TiB, with 16 bits after the point. */
+    private static double deviceBytes(OsdMap map, int osd) {
+        return Objects.requireNonNullElse(map.crushMap().itemWeight(osd), 0) * 0x1p24;
     }
 
     /**

@@ -264,6 +264,24 @@ class ServerPlansTest {
     }
 
     @Test
+    void theUsableSpaceOfOneDeviceDoesNotGrowWhenOneOfItsDirectoriesFails() {
+        Site site = new Site(1, 4, 1, Layout.forDisks(4), 0, 1, 2, 3);
+        site.state()
+                .disks()
+                .forEach(disk ->
+                        site.run(new KnownDisk(disk.osd(), disk.uuid(), disk.host(), "sda", disk.path()).register()));
+        long usable = FaultTolerance.usableBytes(site.state(), GatewayPools.DATA);
+
+        site.cluster.osds().get(1).crash();
+        assertThat(simulation.runUntil(() -> !site.cluster.osdMap().isUp(1), PATIENCE))
+                .isTrue();
+
+        assertThat(FaultTolerance.usableBytes(site.state(), GatewayPools.DATA))
+                .isPositive()
+                .isEqualTo(usable);
+    }
+
+    @Test
     void aPoolThatIsCreatedWhileTheOthersGetACopyGetsItToo() {
         Site site = new Site(1, 2, 1, Layout.forDisks(1), 0);
         site.add(1);
