@@ -19,6 +19,9 @@ record MavenProject(String path, Path jdk) {
     /** The JDK of the tests. */
     static final Path JDK = Path.of(System.getProperty("java.home"));
 
+    /** The directory of the {@code mvn} that runs the tests. */
+    static final Path BIN = Path.of(System.getProperty("maven.home", "/usr"), "bin");
+
     Path directory() {
         return Path.of("../..", path).toAbsolutePath().normalize();
     }
@@ -26,7 +29,7 @@ record MavenProject(String path, Path jdk) {
     /** Runs the project's tests, and returns Maven's output. Fails if Maven does. */
     String test(Path log, String... options) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("maven.home", "/usr"), "bin/mvn").toString());
+        command.add(BIN.resolve("mvn").toString());
         command.addAll(List.of(options));
         command.addAll(List.of("-B", "-f", directory().toString(), "test"));
         ProcessBuilder maven =

@@ -15,6 +15,7 @@ import io.spirula.testing.InProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -61,6 +62,28 @@ class SampleTest {
 
         assertThat(build("samples/uploads", JDK, "-Dspirula.image=" + Docker.IMAGE))
                 .contains("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0");
+    }
+
+    @Test
+    void theTutorialWorksAsItIsWritten() throws IOException {
+        Path repository = repository();
+        DirectoryTreeDeleter.delete(repository.resolve("io/spirula")); // The tutorial installs these.
+        Files.createSymbolicLink(Files.createDirectory(temp.resolve(".m2")).resolve("repository"), repository);
+        Map<String, String> environment = Map.of(
+                "HOME",
+                temp.toString(),
+                "JAVA_HOME",
+                JDK.toString(),
+                "PATH",
+                MavenProject.BIN + ":" + System.getenv("PATH"),
+                "MAVEN_OPTS",
+                "-XX:TieredStopAtLevel=1 -Dmaven.repo.local=" + repository);
+        Terminal terminal = new Terminal(List.of(), environment, ReleaseDirectory.PATH, temp);
+
+        Tutorial page = new Tutorial("java");
+        do {
+            terminal.run(page.next());
+        } while (page.hasNext());
     }
 
     /** Runs a sample's tests, and returns Maven's output. */

@@ -345,4 +345,29 @@ class ChartTest {
         assertThat(new Chart("spirula", "--values=" + values).render(""))
                 .containsKeys("Ingress/spirula-s3", "ServiceMonitor/spirula", "NetworkPolicy/spirula");
     }
+
+    /** {@link KubernetesTest} runs the commands of the guide. */
+    @Test
+    void theTutorialChangesTheClusterAsTheGuideDoesAndNamesWhatTheChartHas() throws IOException {
+        String tutorial = Files.readString(Path.of("../../docs/tutorials/kubernetes.md"));
+        assertThat(Files.readAllLines(GUIDE))
+                .containsAll(tutorial.lines()
+                        .filter(line -> line.matches("(helm|kubectl delete) .*|export .*kubectl.*"))
+                        .toList());
+        String version = Chart.parse(Files.readString(Chart.DIRECTORY.resolve("Chart.yaml")))
+                .get("version")
+                .asText();
+        assertThat(tutorial).contains("spirula-" + version + ".tgz");
+
+        List<String> changes = tutorial.lines()
+                .filter(line -> line.matches("helm (install|upgrade) .*"))
+                .map(line -> line.replaceAll(".*?--set (\\S+)|.*", "$1 "))
+                .toList();
+        assertThat(changes.stream().map(chart::render))
+                .map(objects -> Objects.requireNonNull(objects.get("StatefulSet/spirula")))
+                .allSatisfy(pods -> assertThat(pods.toString())
+                        .contains("\"name\":\"disk0\"", "\"storage\":\"10Gi\"", "\"containerPort\":7480"))
+                .map(pods -> pods.at("/spec/replicas").asInt())
+                .containsExactly(1, 3);
+    }
 }
