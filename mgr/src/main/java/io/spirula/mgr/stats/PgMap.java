@@ -42,7 +42,7 @@ public final class PgMap extends PgStatsAggregates {
 
     private final PgStatsTable pgs = new PgStatsTable();
     private final TreeMap<Integer, OsdStat> osds = new TreeMap<>();
-    private final TreeMap<Integer, Map<Long, StoreStatfs>> poolSpaces = new TreeMap<>();
+    private final PoolSpaceSums poolSpaces = new PoolSpaceSums();
     private final TreeMap<Integer, Integer> epochs = new TreeMap<>();
     private @Nullable PgMapDigest digest;
     private long version;
@@ -118,7 +118,7 @@ public final class PgMap extends PgStatsAggregates {
         followPools(map, now);
         osds.keySet().removeIf(osd -> !map.exists(osd));
         osds.replaceAll((osd, stat) -> current(osd, stat, map));
-        poolSpaces.keySet().removeIf(osd -> !map.isUp(osd) && !map.isIn(osd));
+        poolSpaces.removeIf(osd -> !map.isUp(osd) && !map.isIn(osd));
         epochs.keySet().removeIf(osd -> !map.isUp(osd));
         markStale(map);
         followed = map;
@@ -283,14 +283,7 @@ public final class PgMap extends PgStatsAggregates {
 
     /** Returns the raw space that a pool uses on all OSDs, or null if no OSD has reported it. */
     public @Nullable StoreStatfs poolSpace(long pool) {
-        StoreStatfs sum = null;
-        for (Map<Long, StoreStatfs> byPool : poolSpaces.values()) {
-            StoreStatfs part = byPool.get(pool);
-            if (part != null) {
-                sum = sum == null ? part : sum.plus(part);
-            }
-        }
-        return sum;
+        return poolSpaces.of(pool);
     }
 
     public PgStatsDelta delta(@Nullable Long pool) {

@@ -27,6 +27,10 @@ final class StubMessenger implements Messenger {
     private static final int FRONT_BYTES_MAX = 64 << 20;
 
     final MeteredReactor reactor;
+
+    /** The bytes that each session claims to have queued. The monitor sends no maps to a session with megabytes. */
+    long backlogBytes;
+
     private final Executor stubs;
     private final List<StubMessenger> monitors;
     private final Map<EntityAddrs, Connection> peers = new HashMap<>();
@@ -55,6 +59,11 @@ final class StubMessenger implements Messenger {
         public void send(Message message) {
             encode(message);
             stubs.execute(() -> stub.accept(message));
+        }
+
+        @Override
+        public long undeliveredBytes() {
+            return backlogBytes;
         }
 
         @Override

@@ -70,6 +70,9 @@ final class StubOsd {
     /** The epoch of this OSD's newest map. */
     int epoch;
 
+    /** The number of copies of its boot request that this OSD sends. */
+    int bootRequests = 1;
+
     private final StubCluster cluster;
     private final BitSet reportedFailed = new BitSet();
     private StubMessenger.@Nullable Session monitor;
@@ -169,7 +172,9 @@ final class StubOsd {
                 0);
         Map<String, String> metadata = new TreeMap<>(cluster.hostMetadata);
         metadata.putAll(Map.of("hostname", "h" + id / 20, "devices", "sd" + (char) ('a' + id % 20)));
-        send(new OsdBoot(epoch, superblock, addrs(2), addrs(1), 0, addrs(3), metadata, Elector.FEATURES));
+        for (int i = 0; i < bootRequests; i++) {
+            send(new OsdBoot(epoch, superblock, addrs(2), addrs(1), 0, addrs(3), metadata, Elector.FEATURES));
+        }
     }
 
     /** Asks for the pg_temp and up_thru that the PGs need, and activates those that have them. */

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.maps.InitialOsdMap;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapEntry;
+import io.spirula.common.maps.OsdMapIncremental;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.message.osd.PgStatsReport;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
 import io.spirula.common.pg.stats.OsdStat;
+import io.spirula.common.pg.stats.StoreStatfs;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.Uuid;
 import java.time.Instant;
@@ -77,6 +79,34 @@ class PgMapTest {
         pgMap.apply(
                 0, new PgStatsReport(0, Uuid.ZERO, OsdStat.ZERO, new TreeMap<>(Map.of(pg, moving)), 50, Map.of()), map);
         assertThat(pgMap.pgsByOsd()).containsExactly(Map.entry(0, 1));
+    }
+
+    @Test
+    void theSpaceOfAPoolIsTheSumOfTheLastReportsOfOsdsThatAreUpOrIn() {
+        reportSpace(0, Map.of(1L, space(100), 2L, space(5)));
+        reportSpace(1, Map.of(1L, space(20)));
+        assertThat(pgMap.poolSpace(1)).isEqualTo(space(120));
+
+        reportSpace(0, Map.of(1L, space(300)));
+        assertThat(pgMap.poolSpace(1)).isEqualTo(space(320));
+        assertThat(pgMap.poolSpace(2)).isNull();
+
+        map = at(51, 0);
+        map = map.apply(
+                OsdMapIncremental.after(map).putWeight(1, OsdMapEntry.OUT).build());
+        follow();
+        assertThat(pgMap.poolSpace(1)).isEqualTo(space(300));
+
+        pgMap.clear();
+        assertThat(pgMap.poolSpace(1)).isNull();
+    }
+
+    private static StoreStatfs space(long n) {
+        return new StoreStatfs(n, 2 * n, 3 * n, 4 * n, 5 * n, 6 * n, 7 * n, 8 * n, 9 * n, 10 * n);
+    }
+
+    private void reportSpace(int osd, Map<Long, StoreStatfs> pools) {
+        pgMap.apply(osd, new PgStatsReport(0, Uuid.ZERO, OsdStat.ZERO, Map.of(), map.epoch(), pools), map);
     }
 
     @Test

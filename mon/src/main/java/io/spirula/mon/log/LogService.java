@@ -84,6 +84,9 @@ public final class LogService extends PaxosService implements ClusterLog {
     private long loadedTo;
     private long characters;
 
+    /** Whether a session may have a subscription. Otherwise a commit need not search thousands of sessions. */
+    private boolean isWatched;
+
     /**
      * The way in which this monitor sends its own log entries to the leader.
      *
@@ -205,8 +208,13 @@ public final class LogService extends PaxosService implements ClusterLog {
 
     @Override
     protected void afterCommit() {
+        if (!isWatched) {
+            return;
+        }
+        isWatched = false;
         List<LogEntry> fresh = entriesOf(version());
         SUBSCRIPTIONS.forEach((what, level) -> sessions.subscribers(what, session -> {
+            isWatched = true;
             send(session, level, fresh);
             session.sent(what, version());
         }));
@@ -232,6 +240,7 @@ public final class LogService extends PaxosService implements ClusterLog {
     /** Subscribes a session to the cluster log. It receives only future entries. */
     public void subscribed(MonSession session, String what) {
         session.subscribe(what, version() + 1, false);
+        isWatched = true;
     }
 
     /** Returns the level that commands call {@code name}, such as {@code warn}, or null. */

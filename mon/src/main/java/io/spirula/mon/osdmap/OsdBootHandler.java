@@ -60,7 +60,7 @@ final class OsdBootHandler {
     }
 
     void boot(MonSession session, int osd, OsdBoot m) {
-        OsdMap map = osdmap.pendingMapForPeering();
+        OsdMap map = osdmap.pendingMapFor(osd);
         OsdMapEntry row = map.osd(osd);
         String refusal = refusal(session, osd, m, map);
         if (refusal != null) {
@@ -123,12 +123,14 @@ final class OsdBootHandler {
 
     private void markUp(MonSession session, int osd, OsdBoot m, OsdMapEntry row) {
         OsdBootChanges how = OsdBootChanges.of(
-                osdmap.pendingMapForPeering(), osd, m.bootEpoch(), clock.now(), OsdFailureSettings.of(config));
+                osdmap.pendingMapFor(osd), osd, m.bootEpoch(), clock.now(), OsdFailureSettings.of(config));
         OsdXInfo xinfo = how.xinfo()
                 .withFeatures(
                         m.features() != 0 ? m.features() : session.connection().peerFeatures());
         int formerStoreUntil = formerStoreUntil(osd, row, m);
-        osdmap.change(inc -> {
+        Map<String, String> metadata = metadata(session, m);
+        metadata.put(LAST_STORE, storeName(m) + formerStoreUntil);
+        osdmap.boot(osd, metadata, inc -> {
             inc.putUp(osd, session.addrs(), m.clusterAddrs(), m.heartbeatBackAddrs(), m.heartbeatFrontAddrs());
             if (row.uuid().isZero()) {
                 inc.putUuid(osd, m.superblock().osdFsid());
@@ -149,9 +151,6 @@ final class OsdBootHandler {
             }
             inc.putXinfo(osd, xinfo);
         });
-        Map<String, String> metadata = metadata(session, m);
-        metadata.put(LAST_STORE, storeName(m) + formerStoreUntil);
-        osdmap.rememberMetadata(osd, metadata);
         booted.accept(osd);
     }
 

@@ -80,7 +80,7 @@ final class OsdFailureHandler {
         }
         if (osdmap.isUpInstance(session, osd)) {
             beacons.heard(osd, clock.nanoTime(), Duration.ofSeconds(m.reportIntervalSeconds()));
-            OsdXInfo known = osdmap.pendingMapForPeering().osd(osd).xinfo();
+            OsdXInfo known = osdmap.pendingMapFor(osd).osd(osd).xinfo();
             if (known.lastPurgedSnapsScrub().isBefore(m.lastPurgedSnapsScrub())) {
                 osdmap.change(inc -> inc.putXinfo(osd, known.withLastPurgedSnapsScrub(m.lastPurgedSnapsScrub())));
             }

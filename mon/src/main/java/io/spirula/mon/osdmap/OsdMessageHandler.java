@@ -150,7 +150,7 @@ public final class OsdMessageHandler {
         if (!osdmap.isUpInstance(session, osd)) {
             return;
         }
-        OsdMap pending = osdmap.pendingMapForPeering();
+        OsdMap pending = osdmap.pendingMapFor(osd);
         boolean changed = false;
         for (Map.Entry<PgId, List<Integer>> e : m.pgTemp().entrySet()) {
             PgId pg = e.getKey();
@@ -189,7 +189,7 @@ public final class OsdMessageHandler {
 
     private void full(MonSession session, int osd, OsdFull m) {
         int mask = OsdState.FULL | OsdState.BACKFILLFULL | OsdState.NEARFULL;
-        OsdMap map = osdmap.pendingMapForPeering();
+        OsdMap map = osdmap.pendingMapFor(osd);
         int flipped = (map.osd(osd).state() ^ m.state()) & mask;
         if (osdmap.isUpInstance(session, osd) && flipped != 0) {
             osdmap.change(inc -> inc.xorState(osd, flipped));

@@ -31,6 +31,7 @@ import io.spirula.mon.store.StoreTransaction;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -59,12 +60,21 @@ public final class OsdmapService extends PaxosService {
     /** The changes after which an epoch takes no further request. Each change costs time for all earlier ones. */
     private static final int CHANGES_MAX = 250;
 
+    /**
+     * An epoch takes the boots of one in so many OSDs, or {@link #CHANGES_MAX} if that is more. The cost of an epoch
+     * grows with the cluster, so the number of epochs for a boot of all OSDs must not.
+     */
+    private static final int BOOT_EPOCHS = 4;
+
+    /** The size of the booting OSDs' metadata after which an epoch takes no further request. */
+    private static final int METADATA_BYTES_MAX = 8 << 20;
+
     /** The entries of pg_temp after which an epoch takes no further request, so that its incremental stays small. */
     private static final int PG_TEMPS_MAX = 10_000;
 
     /**
      * Each OSD encodes and stores every full map. So epochs are this far apart for every {@link #OSDS_PER_INTERVAL}
-     * OSDs.
+     * OSDs. Those that are down but in count too, because they read maps while they boot.
      */
     private static final Duration EPOCH_INTERVAL = Duration.ofMillis(50);
 
@@ -81,12 +91,16 @@ public final class OsdmapService extends PaxosService {
     private OsdMapIncremental.Builder pending;
     private int pendingChanges;
     private int pendingPgTemps;
+    private long pendingMetadataBytes;
     private long nextEpochNanos;
     private boolean isPreviewing;
     private @Nullable OsdMap pendingMap;
 
     /** Whether {@link #pendingMap} lacks changes of pg_temp or up_thru. */
     private boolean lacksPeeringChanges;
+
+    /** The OSDs whose boots {@link #pendingMap} lacks. */
+    private final BitSet lackedBoots = new BitSet();
 
     /**
      * The PGs in {@link #creating} that OSDs have since reported as created. They are collected here and counted in
@@ -98,7 +112,10 @@ public final class OsdmapService extends PaxosService {
 
     private Map<Long, Integer> leftByPool = new TreeMap<>();
     private Map<Integer, SortedMap<PgId, CreatingPgs.PgCreateInfo>> creatingByPrimary = Map.of();
-    private final Map<Integer, Map<String, String>> pendingMetadata = new TreeMap<>();
+
+    /** The encoded metadata of the OSDs that boot in the next epoch. */
+    private final Map<Integer, Bytes> pendingMetadata = new TreeMap<>();
+
     private final PurgedSnaps purgedSnaps;
     private final BlocklistExpiryTimes blocklistExpiryTimes;
     /** The unused snapshot ids, by pool, that the next OSD map epoch records as purged. See {@link #skipSnap}. */
@@ -154,7 +171,10 @@ public final class OsdmapService extends PaxosService {
 
     @Override
     protected boolean isFull() {
-        return pendingChanges >= CHANGES_MAX || pendingPgTemps >= PG_TEMPS_MAX;
+        return pendingChanges >= CHANGES_MAX
+                || pendingPgTemps >= PG_TEMPS_MAX
+                || pendingMetadata.size() >= Math.max(CHANGES_MAX, map.maxOsd() / BOOT_EPOCHS)
+                || pendingMetadataBytes >= METADATA_BYTES_MAX;
     }
 
     @Override
@@ -189,9 +209,25 @@ public final class OsdmapService extends PaxosService {
      * rack is lost, and a new map for each request would take quadratic time.
      */
     OsdMap pendingMapForPeering() {
+        if (!lackedBoots.isEmpty()) {
+            pendingMap = null;
+        }
+        return cachedPendingMap();
+    }
+
+    /**
+     * Like {@link #pendingMapForPeering}, but the entries of all other OSDs may lack their pending boots. All OSDs boot
+     * at once after a power cut.
+     */
+    OsdMap pendingMapFor(int osd) {
+        return lackedBoots.get(osd) ? pendingMapForPeering() : cachedPendingMap();
+    }
+
+    private OsdMap cachedPendingMap() {
         OsdMap m = pendingMap;
         if (m == null) {
             lacksPeeringChanges = false;
+            lackedBoots.clear();
             m = isDirty() || isPreviewing ? map.apply(pending.build()) : map;
             pendingMap = m;
         }
@@ -229,6 +265,16 @@ public final class OsdmapService extends PaxosService {
         pendingMap = null;
     }
 
+    /** Adds the boot of an OSD to the next epoch. The change must concern only the entry of that OSD. */
+    void boot(int osd, Map<String, String> metadata, Consumer<OsdMapIncremental.Builder> change) {
+        propose();
+        change.accept(pending);
+        lackedBoots.set(osd);
+        Bytes encoded = DaemonMetadata.encode(metadata);
+        pendingMetadata.put(osd, encoded);
+        pendingMetadataBytes += encoded.size();
+    }
+
     void setPgTemp(PgId pg, List<Integer> acting) {
         propose();
         pending.putPgTemp(pg, acting);
@@ -243,7 +289,7 @@ public final class OsdmapService extends PaxosService {
     }
 
     int pendingUpThru(int osd) {
-        return pending.upThru(osd, pendingMapForPeering().osd(osd).info().upThru());
+        return pending.upThru(osd, pendingMapFor(osd).osd(osd).info().upThru());
     }
 
     /** Puts a changed pool into the next map, whose epoch becomes the pool's last change. */
@@ -303,7 +349,8 @@ public final class OsdmapService extends PaxosService {
             map = full;
         }
         sender.mapChanged();
-        nextEpochNanos = clock.nanoTime() + EPOCH_INTERVAL.toNanos() * (map.numUpOsds() / OSDS_PER_INTERVAL);
+        int readers = Math.max(map.numUpOsds(), map.numInOsds());
+        nextEpochNanos = clock.nanoTime() + EPOCH_INTERVAL.toNanos() * (readers / OSDS_PER_INTERVAL);
         Bytes stored = store().get(CREATING, "creating");
         CreatingPgs before = creating.without(createdPgs);
         storedCreating = stored == null ? CreatingPgs.NONE : CreatingPgs.CODEC.fromBytes(stored);
@@ -322,6 +369,7 @@ public final class OsdmapService extends PaxosService {
         pendingPgTemps = 0;
         pgsToRecreate.clear();
         pendingMetadata.clear();
+        pendingMetadataBytes = 0;
         skippedSnaps.clear();
         blocklistExpiryTimes.createPending();
     }
@@ -347,8 +395,7 @@ public final class OsdmapService extends PaxosService {
         encodeCreating(transaction, increment, next, now);
         encodePurgedSnaps(transaction, increment);
         blocklistExpiryTimes.encodePending(transaction, map, next);
-        pendingMetadata.forEach(
-                (osd, metadata) -> transaction.put(METADATA, osd.toString(), DaemonMetadata.encode(metadata)));
+        pendingMetadata.forEach((osd, metadata) -> transaction.put(METADATA, osd.toString(), metadata));
     }
 
     private void encodePurgedSnaps(StoreTransaction transaction, OsdMapIncremental increment) {
@@ -447,17 +494,13 @@ public final class OsdmapService extends PaxosService {
      */
     @Override
     public void tick() {
-        pendingMapForPeering().pools().forEach((id, pool) -> {
+        cachedPendingMap().pools().forEach((id, pool) -> {
             boolean isCommitted = map.pool(id) != null;
             if (pool.has(PoolFlag.CREATING) && isCommitted && leftByPool.getOrDefault(id, 0) == 0) {
                 change(inc -> inc.putPool(
                         id, pool.toBuilder().flag(PoolFlag.CREATING, false).build()));
             }
         });
-    }
-
-    public void rememberMetadata(int osd, Map<String, String> metadata) {
-        pendingMetadata.put(osd, metadata);
     }
 
     public Map<String, String> metadata(int osd) {
@@ -498,7 +541,7 @@ public final class OsdmapService extends PaxosService {
      * this OSD id.
      */
     boolean isUpInstance(MonSession session, int osd) {
-        OsdMap pendingNow = pendingMapForPeering();
+        OsdMap pendingNow = pendingMapFor(osd);
         return pendingNow.isUp(osd) && pendingNow.osd(osd).client().equals(session.addrs());
     }
 

@@ -249,6 +249,19 @@ class TenantsTest extends MonitorFixture<TestMonitor> {
     }
 
     @Test
+    void aWatcherGetsTheEntriesOfEachLaterCommit() {
+        FakeConnection reader = subscribed("log-info");
+        for (String text : List.of("one", "two")) {
+            run(mon.admin, "{'prefix':'log','logtext':['" + text + "']}");
+            mon.pass(Duration.ofSeconds(3));
+        }
+        assertThat(reader.sent(LogMessage.class))
+                .flatMap(LogMessage::entries)
+                .map(LogEntry::text)
+                .containsSubsequence("one", "two");
+    }
+
+    @Test
     void theOwnersOfSnapshotsAreRemovedWithTheirPool() {
         run(mon.admin, "{'prefix':'osd pool create','pool':'p'}");
         String key = "1_" + create(tenant("a", "profile rbd pool=p namespace=a"), "");

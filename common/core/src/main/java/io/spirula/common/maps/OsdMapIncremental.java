@@ -12,6 +12,7 @@ import io.spirula.common.types.Uuid;
 import io.spirula.crush.CrushMap;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -84,27 +85,24 @@ public final class OsdMapIncremental extends OsdMapIncrementalFields {
     public static final class Builder {
         private final OsdMapIncremental inc;
 
-        // A lost rack causes so many of these entries that only build() may copy their maps.
-        private final TreeMap<PgId, List<Integer>> addedPgTemp = new TreeMap<>();
-        private final TreeMap<Integer, Integer> addedUpThru = new TreeMap<>();
+        /**
+         * The maps that this builder has copied since the last {@link #build}, by their unmodifiable views. It changes
+         * them in place, because a lost rack or a boot of all OSDs adds thousands of entries.
+         */
+        private final IdentityHashMap<NavigableMap<?, ?>, TreeMap<?, ?>> unshared = new IdentityHashMap<>();
 
         private Builder(OsdMapIncremental inc) {
             this.inc = inc;
         }
 
         public OsdMapIncremental build() {
-            inc.newPgTemp =
-                    SortedCollections.changed(inc.newPgTemp, !addedPgTemp.isEmpty(), m -> m.putAll(addedPgTemp));
-            inc.newUpThru =
-                    SortedCollections.changed(inc.newUpThru, !addedUpThru.isEmpty(), m -> m.putAll(addedUpThru));
-            addedPgTemp.clear();
-            addedUpThru.clear();
+            unshared.clear();
             return inc.copy();
         }
 
         /** Returns the up_thru epoch that this builder sets for an OSD, or {@code otherwise} if it sets none. */
         public int upThru(int osd, int otherwise) {
-            return addedUpThru.getOrDefault(osd, inc.newUpThru.getOrDefault(osd, otherwise));
+            return inc.newUpThru.getOrDefault(osd, otherwise);
         }
 
         public Builder putPool(long id, PgPool pool) {
@@ -156,7 +154,7 @@ public final class OsdMapIncremental extends OsdMapIncrementalFields {
 
         /** Sets the temporary acting set of a placement group. An empty list removes it. */
         public Builder putPgTemp(PgId pg, List<Integer> acting) {
-            addedPgTemp.put(pg, List.copyOf(acting));
+            inc.newPgTemp = with(inc.newPgTemp, pg, List.copyOf(acting));
             return this;
         }
 
@@ -218,7 +216,7 @@ public final class OsdMapIncremental extends OsdMapIncrementalFields {
         }
 
         public Builder putUpThru(int osd, int epoch) {
-            addedUpThru.put(osd, epoch);
+            inc.newUpThru = with(inc.newUpThru, osd, epoch);
             return this;
         }
 
@@ -279,8 +277,17 @@ public final class OsdMapIncremental extends OsdMapIncrementalFields {
             return this;
         }
 
-        private static <K, V> NavigableMap<K, V> with(NavigableMap<K, V> map, K key, V value) {
-            return SortedCollections.changed(map, true, m -> m.put(key, value));
+        private <K, V> NavigableMap<K, V> with(NavigableMap<K, V> map, K key, V value) {
+            @SuppressWarnings("unchecked") // A view has the types of its map.
+            TreeMap<K, V> own = (TreeMap<K, V>) unshared.get(map);
+            NavigableMap<K, V> view = map;
+            if (own == null) {
+                own = new TreeMap<>(map);
+                view = java.util.Collections.unmodifiableNavigableMap(own);
+                unshared.put(view, own);
+            }
+            own.put(key, value);
+            return view;
         }
 
         private static <E> NavigableSet<E> with(NavigableSet<E> set, E element) {

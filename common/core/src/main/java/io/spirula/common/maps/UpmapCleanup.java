@@ -36,6 +36,12 @@ public record UpmapCleanup(NavigableMap<PgId, String> dropped, NavigableMap<PgId
         if (!hasSameDevices(before, map)) {
             return of(map);
         }
+        // The comparison is cheap, because a new map shares its unchanged upmaps with the previous one.
+        if (before.pgUpmap.equals(map.pgUpmap)
+                && before.pgUpmapItems.equals(map.pgUpmapItems)
+                && before.pools().keySet().stream().allMatch(id -> isPlacedAlike(before.pool(id), map.pool(id)))) {
+            return new UpmapCleanup(new TreeMap<>(), new TreeMap<>());
+        }
         return new UpmapValidator(map)
                 .run(pg -> !isPlacedAlike(before.pool(pg.pool()), map.pool(pg.pool()))
                         || !Objects.equals(before.pgUpmap.get(pg), map.pgUpmap.get(pg))

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the later of two contradictory changes in one incremental takes effect. */
+/** Tests how the changes in one builder combine. The later of two contradictory changes takes effect. */
 class OsdMapIncrementalTest {
     private static final PgId PG = new PgId(2, 1);
     private static final OsdMap MAP = OsdMapCorpus.map(99);
@@ -34,6 +34,17 @@ class OsdMapIncrementalTest {
                 .block(client, Instant.ofEpochSecond(2_000_000_000L))
                 .build());
         assertThat(next.isBlocklisted(client)).isTrue();
+    }
+
+    @Test
+    void laterChangesLeaveABuiltIncrementalAlone() {
+        OsdMapIncremental.Builder builder =
+                OsdMapIncremental.after(MAP).putWeight(0, 1).putWeight(1, 1);
+        OsdMapIncremental built = builder.build();
+
+        assertThat(builder.putWeight(2, 1).build().newWeight()).containsOnlyKeys(0, 1, 2);
+        assertThat(built.toBuilder().putWeight(3, 1).build().newWeight()).containsOnlyKeys(0, 1, 3);
+        assertThat(built.newWeight()).containsOnlyKeys(0, 1);
     }
 
     @Test

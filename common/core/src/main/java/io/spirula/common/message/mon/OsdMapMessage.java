@@ -8,6 +8,7 @@ import io.spirula.common.message.MessageType;
 import io.spirula.common.message.Payload;
 import io.spirula.common.types.Uuid;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Encoded full and incremental OSD maps by epoch, and the range of epochs that the sender has. Ceph: MOSDMap.
@@ -34,6 +35,9 @@ public record OsdMapMessage(
     }
 
     private void encode(Payload.PayloadEncoder out) {
+        out.expect(Stream.concat(incrementals.values().stream(), fulls.values().stream())
+                .mapToInt(map -> map.size() + 2 * Integer.BYTES)
+                .sum());
         out.put(Uuid.CODEC, fsid)
                 .map(incrementals, (e, o) -> o.u32(e), (b, o) -> o.bytes(b))
                 .map(fulls, (e, o) -> o.u32(e), (b, o) -> o.bytes(b))

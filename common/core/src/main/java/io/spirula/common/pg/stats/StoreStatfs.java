@@ -60,4 +60,18 @@ public record StoreStatfs(
                 omapAllocated + o.omapAllocated,
                 internalMetadata + o.internalMetadata);
     }
+
+    public StoreStatfs minus(StoreStatfs o) {
+        return new StoreStatfs(
+                total - o.total,
+                available - o.available,
+                internallyReserved - o.internallyReserved,
+                allocated - o.allocated,
+                dataStored - o.dataStored,
+                dataCompressed - o.dataCompressed,
+                dataCompressedAllocated - o.dataCompressedAllocated,
+                dataCompressedOriginal - o.dataCompressedOriginal,
+                omapAllocated - o.omapAllocated,
+                internalMetadata - o.internalMetadata);
+    }
 }
