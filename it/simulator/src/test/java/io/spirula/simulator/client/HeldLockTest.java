@@ -1,4 +1,4 @@
-package io.spirula.simulator;
+package io.spirula.simulator.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,6 +11,10 @@ import io.spirula.librados.HeldLock;
 import io.spirula.librados.LockRequest;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
+import io.spirula.simulator.SimCluster;
+import io.spirula.simulator.SimHost;
+import io.spirula.simulator.SimOsd;
+import io.spirula.simulator.Simulation;
 import java.time.Duration;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
