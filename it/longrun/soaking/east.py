@@ -1,5 +1,5 @@
 """The cluster that is full and gets the faults: its pools, its file system and its health."""
-from harness.checks import until
+from harness.checks import expect, until
 from harness.ports import listens
 
 from . import balance
@@ -59,6 +59,11 @@ class East(Deployment):
             until(f"the MDS of {host.name} is active", is_active, PATIENCE)
             self.command("config rm", **option)
             self.await_health()
+
+    def scrub_files(self):
+        scrub = self.json("tell", "mds.files:0", "scrub", "start", "/", "recursive")
+        expect(not scrub["return_code"] and not scrub["damage_left"] and scrub["inodes_checked"], str(scrub))
+        return f"{scrub['inodes_checked']} inodes are consistent"
 
     def leader(self):
         """Returns the name of the leading monitor's host."""

@@ -1,4 +1,7 @@
 """The cluster east on three hosts, and the second S3 site, west, on a fourth one."""
+import os
+import shutil
+
 from harness.console import say
 
 from . import balance
@@ -61,3 +64,9 @@ class Testbed:
         for cluster in self.clusters:
             cluster.connect()
         self.zones = Zones(self.east, self.west)
+
+    def destroy(self):
+        self.lab.destroy()
+        for part in (self.lab, *self.clusters):
+            if os.path.exists(part.directory):
+                shutil.rmtree(part.directory)

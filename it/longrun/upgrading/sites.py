@@ -2,7 +2,6 @@
 import base64
 import os
 import re
-import shutil
 
 from harness.checks import expect, until
 from harness.console import say
@@ -10,11 +9,9 @@ from harness.ports import listens
 
 from scrubs import deep_scrub
 from soaking.deployment import S3_PORT, Deployment
-from soaking.east import East
-from soaking.lab import PATIENCE, Lab
-from soaking.testbed import ONE_COPY
+from soaking.lab import PATIENCE
+from soaking.testbed import ONE_COPY, Testbed
 from soaking.threads import each
-from soaking.zones import Zones
 
 KMS_KEY = "upgrade"
 SETTINGS = {
@@ -31,13 +28,10 @@ SETTINGS = {
 VERSIONED_BUCKET = "versions"
 
 
-class Sites:
+class Sites(Testbed):
     def __init__(self, directory):
-        self.lab = Lab(f"{directory}/lab")
-        self.east = East(f"{directory}/east", self.lab.hosts[:3])
-        self.west = Deployment(f"{directory}/west", self.lab.hosts[3:], self.lab.hosts[3:])
+        super().__init__(directory)
         self.east.settings, self.west.settings = SETTINGS, SETTINGS | ONE_COPY
-        self.clusters, self.zones = [self.east, self.west], None
 
     def create(self, package, cache):
         self.lab.create(cache)
@@ -69,11 +63,6 @@ class Sites:
         self.lab.enter()
         self.connect()
 
-    def connect(self):
-        for cluster in self.clusters:
-            cluster.connect()
-        self.zones = Zones(self.east, self.west)
-
     def await_redundancy(self):
         explain = self.east.why_not_redundant
         until("the cluster has recovered", lambda: not explain(), PATIENCE, 3, explain)
@@ -85,15 +74,10 @@ class Sites:
         until("HEALTH_OK", lambda: self.east.ask("health")["status"] == "HEALTH_OK", PATIENCE, 3, explain)
 
     def scrubs(self):
-        def scrub_files():
-            scrub = self.east.json("tell", "mds.files:0", "scrub", "start", "/", "recursive")
-            expect(not scrub["return_code"] and not scrub["damage_left"] and scrub["inodes_checked"], str(scrub))
-            return f"{scrub['inodes_checked']} inodes are consistent"
-
         def scrub_pools():
             return f"{sum(deep_scrub(cluster, PATIENCE) for cluster in self.clusters)} PGs are consistent"
 
-        return {"deep scrub": scrub_pools, "scrub of the file system": scrub_files}
+        return {"deep scrub": scrub_pools, "scrub of the file system": self.east.scrub_files}
 
     def check_failures(self):
         """Finds the daemons that have ended with an error. systemd hides them, because it starts them again."""
@@ -102,12 +86,6 @@ class Sites:
             failures = re.findall(r"ceph-\w+@\S+: Main process exited.*", journal)
             expect(not failures, f"{host.name}: {failures[:5]}")
         return "none has failed"
-
-    def destroy(self):
-        self.lab.destroy()
-        for part in (self.lab, *self.clusters):
-            if os.path.exists(part.directory):
-                shutil.rmtree(part.directory)
 
 
 def install(host, package):
