@@ -1,8 +1,8 @@
 """Samples the resident and the live memory of the daemons' processes, and checks that both are flat."""
 import collections
 import contextlib
+import math
 import re
-import statistics
 import time
 from xml.etree import ElementTree
 
@@ -13,7 +13,7 @@ from harness.processes import resident_mib
 from . import servers
 from .threads import each
 
-TOLERATED_GROWTH = 1.1
+TOLERATED_GROWTH, TOLERATED_LIVE_MIB = 1.1, 12
 KINDS, SERVER = ["leading monitor and manager", "OSD", "active MDS", "gateway"], "the leading server"
 JCMD = "/usr/lib/spirula/lib/runtime/bin/jcmd", "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC"
 KEPT_CLASSES = 60
@@ -23,8 +23,8 @@ def peak(points):
     return max(mib for _, mib in points)
 
 
-def median(points):
-    return round(statistics.median(mib for _, mib in points), 1)
+def floor(points):
+    return round(min(mib for _, mib in points), 1)
 
 
 def allocated_bytes(malloc_info):
@@ -125,13 +125,16 @@ class Memory:
         return judge(peaks)
 
     def check_live(self, kind):
-        """Compares the median in the first third of the second half with the median in its last third."""
-        medians = {}
+        """Compares the least sample in the first third of the second half with that in its last third.
+
+        Requests in flight, pooled buffers and memtables add a varying amount to each sample. A leak raises them all.
+        """
+        floors = {}
         for process in self.survivors_of(kind):
             for part, samples in (("heap", self.heap), ("native memory", self.native)):
                 late, third = self.second_half(samples[process])
-                medians[f"{part} of {title(process)}"] = median(late[:third]), median(late[-third:])
-        return judge(medians)
+                floors[f"{part} of {title(process)}"] = floor(late[:third]), floor(late[-third:])
+        return judge(floors, TOLERATED_LIVE_MIB)
 
     def check_old_processes(self):
         """Compares the last quarter of each life of half an hour or more with the time before, at both sites."""
@@ -167,8 +170,8 @@ def title(process):
     return f"{unit} on {host}"
 
 
-def judge(pairs):
+def judge(pairs, most_mib=math.inf):
     text = ", ".join(f"{name}: {before} then {after} MiB" for name, (before, after) in pairs.items())
-    grown = [name for name, (before, after) in pairs.items() if after > TOLERATED_GROWTH * before]
+    grown = [name for name, (before, after) in pairs.items() if after > min(TOLERATED_GROWTH * before, before + most_mib)]
     expect(not grown, f"growing: {', '.join(grown)}; {text}")
     return text
