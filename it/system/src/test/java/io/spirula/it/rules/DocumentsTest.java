@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Checks the links, the index, the line lengths and the terms of the Markdown documents. */
+/** Checks the links, the index, the tables, the line lengths and the terms of the Markdown documents. */
 class DocumentsTest {
     private static final Path CHECKOUT = Path.of("../..").toAbsolutePath().normalize();
     private static final Path DOCS = CHECKOUT.resolve("docs");
@@ -31,6 +31,11 @@ class DocumentsTest {
     private static final Pattern NAMED_PAGE = Pattern.compile("(?<![\\w-])docs/[\\w/-]+\\.md(#[\\w-]+)?");
     private static final Pattern CONSOLE_LINK = Pattern.compile("[\"#]/docs/(\\w+/[\\w-]+)(?:\\?at=([\\w-]+))?");
     private static final Pattern AVOIDED = Pattern.compile("(?i)\\b(stock|(mend|heed)(s|ed|ing)?)\\b");
+
+    private static final Pattern FILE_NAME_AS_TEXT = Pattern.compile("\\.md(#[\\w-]+)?`?]\\(");
+    private static final Pattern CELL_BORDER = Pattern.compile("(?<!\\\\)\\|");
+    private static final Pattern WORD = Pattern.compile("\\S+");
+    private static final int CELL_WORDS_MAX = 40;
 
     /** A row of a table, or a line with a single long link. */
     private static final Pattern UNBREAKABLE = Pattern.compile("\\s*(\\|.*|\\S+)");
@@ -59,8 +64,7 @@ class DocumentsTest {
 
     @Test
     void theIndexListsEveryPageOnce() throws IOException {
-        List<Path> listed = prose(INDEX).stream()
-                .filter(line -> line.text.startsWith("| ["))
+        List<Path> listed = indexRows().stream()
                 .map(row -> row.links().getFirst())
                 .map(link -> DOCS.resolve(link).normalize())
                 .filter(page -> page.startsWith(DOCS))
@@ -69,6 +73,32 @@ class DocumentsTest {
                 .containsExactlyInAnyOrderElementsOf(documents.stream()
                         .filter(page -> page.startsWith(DOCS) && !page.equals(INDEX))
                         .toList());
+    }
+
+    @Test
+    void theIndexNamesEachPageByItsTitle() throws IOException {
+        for (Line row : indexRows()) {
+            String title = prose(DOCS.resolve(row.links().getFirst())).getFirst().text;
+            assertThat(row.text).as("%s", row).startsWith("| [" + title.substring("# ".length()) + "](");
+        }
+    }
+
+    @Test
+    void noLinkShowsAFileNameInPlaceOfATitle() throws IOException {
+        assertThat(linesOf(documents))
+                .filteredOn(line -> FILE_NAME_AS_TEXT.matcher(line.text).find())
+                .isEmpty();
+    }
+
+    @Test
+    void theCellsOfTablesForUsersAreShort() throws IOException {
+        List<Path> forUsers = documents.stream()
+                .filter(page -> !page.startsWith(DOCS.resolve("internals")))
+                .toList();
+        assertThat(linesOf(forUsers))
+                .filteredOn(line -> line.wordsOfLongestCell() > CELL_WORDS_MAX)
+                .as("rows with a cell of more than %d words", CELL_WORDS_MAX)
+                .isEmpty();
     }
 
     @Test
@@ -109,25 +139,19 @@ class DocumentsTest {
 
     @Test
     void linesEndAtColumn120() throws IOException {
-        List<Line> tooLong = new ArrayList<>();
-        for (Path document : documents) {
-            prose(document).stream()
-                    .filter(line -> line.text.length() > 120)
-                    .filter(line -> !UNBREAKABLE.matcher(line.text).matches())
-                    .forEach(tooLong::add);
-        }
+        List<Line> tooLong = linesOf(documents).stream()
+                .filter(line -> line.text.length() > 120)
+                .filter(line -> !UNBREAKABLE.matcher(line.text).matches())
+                .toList();
         assertThat(tooLong).isEmpty();
     }
 
     @Test
     @Tag(Tier.CI)
     void noDocumentReplacesATechnicalTermWithAnEverydayWord() throws IOException {
-        List<Line> found = new ArrayList<>();
-        for (Path document : documents) {
-            prose(document).stream()
-                    .filter(line -> AVOIDED.matcher(line.text).find())
-                    .forEach(found::add);
-        }
+        List<Line> found = linesOf(documents).stream()
+                .filter(line -> AVOIDED.matcher(line.text).find())
+                .toList();
         assertThat(found)
                 .as("write 'upstream Ceph', 'fix' or 'repair', and 'honor'")
                 .isEmpty();
@@ -138,10 +162,31 @@ class DocumentsTest {
             return LINK.matcher(text).results().map(link -> link.group(1)).toList();
         }
 
+        /** Returns 0 if the line is no row of a table. */
+        long wordsOfLongestCell() {
+            return CELL_BORDER
+                    .splitAsStream(text.stripLeading().startsWith("|") ? text : "")
+                    .mapToLong(cell -> WORD.matcher(cell).results().count())
+                    .max()
+                    .orElse(0);
+        }
+
         @Override
         public String toString() {
             return CHECKOUT.relativize(document) + ":" + number;
         }
+    }
+
+    private static List<Line> indexRows() throws IOException {
+        return prose(INDEX).stream().filter(line -> line.text.startsWith("| [")).toList();
+    }
+
+    private static List<Line> linesOf(List<Path> pages) throws IOException {
+        List<Line> lines = new ArrayList<>();
+        for (Path page : pages) {
+            lines.addAll(prose(page));
+        }
+        return lines;
     }
 
     /** Returns the lines of a document that are outside of fenced code blocks. */
