@@ -172,6 +172,6 @@ def title(process):
 
 def judge(pairs, most_mib=math.inf):
     text = ", ".join(f"{name}: {before} then {after} MiB" for name, (before, after) in pairs.items())
-    grown = [name for name, (before, after) in pairs.items() if after > min(TOLERATED_GROWTH * before, before + most_mib)]
+    grown = [name for name, (old, new) in pairs.items() if new > min(TOLERATED_GROWTH * old, old + most_mib)]
     expect(not grown, f"growing: {', '.join(grown)}; {text}")
     return text
