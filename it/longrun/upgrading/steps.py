@@ -149,8 +149,10 @@ class Steps:
     def refusal(self, host, *command):
         done = attempt(PROGRAM, self.sites.lab.directory, "run", str(host.number), *command, timeout=PATIENCE)
         expect(done.returncode != 0, f"{command} was not refused")
-        say(f"  {' '.join(command)}: {done.stderr.strip()}")
-        return done.stderr
+        text = done.stdout + done.stderr  # apt passes dpkg's errors to its standard output.
+        reasons = "\n".join(line for line in text.splitlines() if "nothing was changed" in line) or text
+        say(f"  {' '.join(command)}: {reasons}")
+        return reasons
 
 
 def installed(host):
