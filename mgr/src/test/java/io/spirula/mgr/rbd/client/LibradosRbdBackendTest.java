@@ -23,7 +23,6 @@ import io.spirula.rbd.Image;
 import io.spirula.rbd.ImageOptions;
 import io.spirula.rbd.Rbd;
 import io.spirula.rbd.internal.ImageSpec;
-import io.spirula.simulator.MonCommandJson;
 import io.spirula.testing.rados.RadosCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -116,7 +115,8 @@ class LibradosRbdBackendTest {
         var earlier = new ImageTask(1, "1", ImageTask.Action.REMOVE, new ImageSpec("full", "", "named"), named);
         var later = new ImageTask(2, "2", ImageTask.Action.TRASH_REMOVE, new ImageSpec("full", "", trashed), trashed);
         images.store(earlier).join(); // A full pool has no space for the object of its first task.
-        rados.monCommand(MonCommandJson.json("osd pool set-quota", "pool", "full", "field", "max_objects", "val", "1"));
+        rados.monCommand("""
+                {"prefix": "osd pool set-quota", "pool": "full", "field": "max_objects", "val": "1"}""");
         RadosCluster.await(
                 "a full pool",
                 () -> requireNonNull(ClusterAccess.latestOsdMap(rados).pool(pool.poolId()))
