@@ -29,7 +29,6 @@ import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -51,13 +50,9 @@ import org.jspecify.annotations.Nullable;
  * limited. Ceph: LogMonitor.
  */
 public final class LogService extends PaxosService implements ClusterLog {
-    /** The number of entries kept for {@code ceph log last}. Ceph: mon_log_max_summary is 50; mon_log_max 10,000. */
-    private static final int MAX_ENTRIES = 10_000;
-
     private static final int MAX_ENTRIES_A_MESSAGE = 1_000;
     private static final int MAX_TEXT = 8_192;
     private static final int MAX_CHANNEL = 64;
-    private static final int MAX_CHARACTERS = 4 << 20;
     private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}]");
 
     private static final Map<String, LogEntry.Level> SUBSCRIPTIONS = new TreeMap<>(Map.of(
@@ -73,16 +68,15 @@ public final class LogService extends PaxosService implements ClusterLog {
     private final MonSessionMap sessions;
     private final LeaderLink leader;
     private final ClusterLogClient own;
-    private final ArrayDeque<LogEntry> entries = new ArrayDeque<>();
+    private final LogTail tail = new LogTail();
     /**
-     * The keys of all entries in {@link #entries} and {@link #pending}. Used to drop duplicates that are resent after a
+     * The keys of all entries in {@link #tail} and {@link #pending}. Used to drop duplicates that are resent after a
      * lost acknowledgement.
      */
     private final Set<LogEntryKey> known = new HashSet<>();
 
     private List<LogEntry> pending = new ArrayList<>();
     private long loadedTo;
-    private long characters;
 
     /** Whether a session may have a subscription. Otherwise a commit need not search thousands of sessions. */
     private boolean isWatched;
@@ -160,13 +154,8 @@ public final class LogService extends PaxosService implements ClusterLog {
     }
 
     private void append(LogEntry entry) {
-        entries.addLast(entry);
         known.add(LogEntryKey.of(entry));
-        characters += entry.text().length();
-        while (entries.size() > MAX_ENTRIES || characters > MAX_CHARACTERS) {
-            characters -= entries.getFirst().text().length();
-            known.remove(LogEntryKey.of(entries.removeFirst()));
-        }
+        tail.append(entry, dropped -> known.remove(LogEntryKey.of(dropped)));
     }
 
     @Override
@@ -325,7 +314,7 @@ public final class LogService extends PaxosService implements ClusterLog {
     public LogAck take(LogMessage message) {
         long last = 0;
         String channel = "";
-        if (pending.size() > MAX_ENTRIES) {
+        if (pending.size() > LogTail.MAX_ENTRIES) {
             return new LogAck(fsid, 0, channel); // Too many entries are pending. The sender repeats its entries later.
         }
         for (LogEntry e :
@@ -339,15 +328,12 @@ public final class LogService extends PaxosService implements ClusterLog {
 
     /** Returns the newest entries of a channel ({@code *} for all) with at least the given level, oldest first. */
     public List<LogEntry> last(int count, int level, String channel, MonCaps reader) {
-        ArrayDeque<LogEntry> found = new ArrayDeque<>();
-        for (var it = entries.descendingIterator(); it.hasNext() && found.size() < count; ) {
-            LogEntry e = it.next();
-            if (e.level().code() >= level
-                    && (channel.equals("*") || e.channel().equals(channel))
-                    && isReadable(e.channel(), reader)) {
-                found.addFirst(e);
-            }
-        }
-        return List.copyOf(found);
+        return tail.newestFirst()
+                .filter(e -> e.level().code() >= level
+                        && (channel.equals("*") || e.channel().equals(channel))
+                        && isReadable(e.channel(), reader))
+                .limit(Math.max(count, 0))
+                .toList()
+                .reversed();
     }
 }

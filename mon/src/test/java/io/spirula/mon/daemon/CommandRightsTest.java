@@ -2,11 +2,13 @@ package io.spirula.mon.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.common.auth.caps.MonCaps;
 import io.spirula.common.command.Json;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.Command;
 import io.spirula.common.message.CommandReply;
 import io.spirula.common.message.mon.KvData;
+import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.message.mon.MonSubscribe;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
@@ -115,6 +117,23 @@ class CommandRightsTest extends CommandRightsFixture<TestMonitor> {
                         .put("value", "marker"));
         atMonitor(caps, command("injectargs").put("injected_args", List.of("marker")));
         assertThat(auditLog()).contains(NAME.toString()).doesNotContain("marker");
+    }
+
+    @Test
+    void pollingPushesNeitherWarningsNorChangesOutOfTheLog() {
+        var log = mon.daemon.log();
+        log.log(LogEntry.Level.WARN, "a warning");
+        log.audit(LogEntry.Level.INFO, "a change");
+        for (int second = 0; second < 120; second++) {
+            for (int i = 0; i < 100; i++) {
+                log.audit(LogEntry.Level.DEBUG, "a read");
+            }
+            mon.pass(Duration.ofSeconds(1));
+        }
+        assertThat(log.last(20_000, 0, "*", MonCaps.ALL))
+                .hasSizeLessThan(1100)
+                .extracting(LogEntry::text)
+                .containsSubsequence("a warning", "a change", "a read");
     }
 
     @Test
