@@ -48,7 +48,7 @@ class East(Deployment):
         return next(((daemon["name"].removeprefix(self.MDS_PREFIX), daemon["gid"]) for daemon in active), None)
 
     def activate_mds(self, host):
-        """Lets the monitors replace the active MDS by that of a host, which they prefer until then."""
+        """Replaces the active MDS by that of a host, which the monitors prefer until then."""
 
         def is_active():
             return until("an MDS is active", self.active_mds, PATIENCE)[0] == host.name
