@@ -21,8 +21,9 @@ SETTINGS = dict.fromkeys(MODES, "secure") | {
     "osd_recovery_client_delay": 1,
     "osd_recovery_pause_ratio": 0,
     "osd_max_backfills": 4,
-    # By default, the PG logs would still be growing in the second hour, and hide a leak of their size.
+    # By default, the PG logs and their dups would still be growing in the second hour, and hide a leak of their size.
     "osd_max_pg_log_entries": 250,
+    "osd_pg_log_dups_tracked": 500,
 }
 # The clients prefer the unencrypted mode, so the daemons have to refuse it.
 CLIENT_CONF = """
