@@ -11,10 +11,10 @@ const diagrams = [...document.querySelectorAll('code.language-mermaid')].map(cod
 });
 
 async function drawDiagrams() {
-  const isDark = document.documentElement.matches('.ayu, .coal, .navy');
-  mermaid.initialize({ startOnLoad: false, theme: isDark ? 'dark' : 'default' });
+  mermaid.initialize({ startOnLoad: false });
   for (const [index, { element, source }] of diagrams.entries()) {
     element.innerHTML = (await mermaid.render(`diagram-${index}`, source)).svg;
+    element.style.setProperty('--width', `${element.firstElementChild.viewBox.baseVal.width}px`);
   }
 }
 
@@ -23,7 +23,6 @@ if (diagrams.length > 0) {
   script.addEventListener('load', async () => {
     await drawDiagrams();
     document.querySelector(':target')?.scrollIntoView(); // The diagrams have moved the headings below them.
-    document.getElementById('mdbook-theme-list').addEventListener('click', drawDiagrams);
   });
   document.head.append(script);
 }

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SystemTest
 @Tag(Tier.Nightly.SITE)
 class SiteTest {
+    private static final int PHONE_WIDTH = 375;
     private static final Pattern REMOTE_RESOURCE =
             Pattern.compile("<(script|link|img|iframe)\\b[^>]*=\"(https?:)?//|(url\\(|@import )['\"]?(https?:)?//");
     private static final String SAMPLE = """
@@ -63,6 +65,13 @@ class SiteTest {
         browser = Browser.start(Files.createDirectory(temp.resolve("profile")), 1280, 800);
     }
 
+    @AfterEach
+    void resetTheBrowser() {
+        browser.resize(1280, 800);
+        browser.dark(false);
+        browser.evaluate("localStorage.clear()");
+    }
+
     @AfterAll
     static void stop() {
         if (browser != null) {
@@ -95,6 +104,11 @@ class SiteTest {
         assertThat(browser.evaluate(element(selector, text) + ".href").asText())
                 .isEqualTo(site.resolve(page).toUri().toString());
         open(page);
+    }
+
+    private static void assertThatThePageFitsAPhone() {
+        String widths = "[...document.querySelectorAll('html, #mdbook-content')].map(e => e.scrollWidth)";
+        assertThat(browser.evaluate("Math.max(..." + widths + ")").asInt()).isBetween(1, PHONE_WIDTH);
     }
 
     private static List<Path> filesWith(Pattern content) throws IOException {
@@ -132,13 +146,51 @@ class SiteTest {
     }
 
     @Test
-    void everyDiagramIsDrawn() throws IOException {
+    void theSearchFindsTheEndOfANameAndLeadsOnlyToPages() {
+        browser.go(site.resolve("index.html").toUri() + "?search=down_out_interval");
+        browser.await("!!document.querySelector('#mdbook-searchresults a[href*=\"options.html\"]')");
+        String links = "[...search.doc_urls, ...[...document.querySelectorAll('nav a[href]')].map(a => a.href)]";
+        assertThat(browser.evaluate(links + ".map(link => decodeURI(new URL(link, location).pathname))"))
+                .isNotEmpty()
+                .allSatisfy(page ->
+                        assertThat(Path.of(page.asText())).startsWith(site).isRegularFile());
+    }
+
+    @Test
+    void diagramsFollowTheColorSchemeAndPaperHasOnlyTheContent() {
+        open("ARCHITECTURE.html");
+        String filter = "getComputedStyle(document.querySelector('.mermaid')).filter";
+        browser.await("!!document.querySelector('.mermaid svg') && " + filter + " === 'none'");
+        browser.dark(true);
+        browser.await(filter + ".includes('invert')");
+        browser.evaluate("document.getElementById('mdbook-theme-navy').click()");
+        browser.call("Emulation.setEmulatedMedia", Map.of("media", "print"));
+        browser.await(filter + " === 'none'");
+        browser.await("getComputedStyle(document.querySelector('.flowchart-link')).stroke === 'rgb(51, 51, 51)'");
+        browser.await("![...document.querySelectorAll('nav, #mdbook-menu-bar')].some(e => e.checkVisibility())");
+        browser.await("document.getElementById('mdbook-page-wrapper').getBoundingClientRect().left === 0");
+    }
+
+    @Test
+    void chartsAndTablesScrollOnAPhone() {
+        browser.resize(PHONE_WIDTH, 667);
+        open("reference/benchmarks.html");
+        browser.await("12 * document.querySelector('main img').width / 720 >= 9");
+        assertThatThePageFitsAPhone();
+    }
+
+    @Test
+    void everyDiagramIsDrawnAndReadableOnAPhone() throws IOException {
+        browser.resize(PHONE_WIDTH, 667);
         List<Path> pages = filesWith(Pattern.compile("class=\"language-mermaid"));
         assertThat(pages).isNotEmpty();
         for (Path page : pages) {
             open(page.toString());
             browser.await("!!document.querySelector('.mermaid svg') && !document.querySelector('.mermaid:empty')");
             assertThat(browser.text()).as("%s", page).doesNotContain("Unsupported markdown");
+            browser.await("[...document.querySelectorAll('.mermaid > svg')]"
+                    + ".every(svg => 16 * svg.clientWidth / svg.viewBox.baseVal.width >= 9)");
+            assertThatThePageFitsAPhone();
         }
         assertThat(browser.errors()).isEmpty();
     }

@@ -69,6 +69,7 @@ public final class Site {
         Files.copy(
                 checkout.resolve("console/src/main/resources/io/spirula/console/site/icon.svg"),
                 Files.createDirectory(book.resolve("theme")).resolve("favicon.svg"));
+        Files.copy(checkout.resolve("tools/site/head.hbs"), book.resolve("theme/head.hbs"));
 
         ProcessBuilder mdbook = new ProcessBuilder("mdbook", "build", "-d", output.toString(), book.toString());
         mdbook.environment().put("MDBOOK_BOOK__TITLE", title);
