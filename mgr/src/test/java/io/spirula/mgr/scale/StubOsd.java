@@ -154,7 +154,7 @@ final class StubOsd {
         peer(true);
     }
 
-    private void boot() {
+    void boot() {
         hasAskedToBoot = true;
         var superblock = new OsdSuperblock(
                 StubCluster.FSID,

@@ -134,7 +134,8 @@ final class StubPlacement {
 
     private void remap(StubPg pg, OsdMap map) {
         UpActing next = map.pgToUpActing(pg.id);
-        if (!next.equals(pg.members)) {
+        // A PG whose OSDs are all down stays with its last members.
+        if (!next.up().isEmpty() && !next.equals(pg.members)) {
             disturbed.add(pg);
             primary(pg).led.remove(pg);
             primary(pg).busy.remove(pg);

@@ -87,7 +87,7 @@ final class OsdBootHandler {
             // The previous process still counts as up. It is marked down first, in a separate epoch that ends the
             // interval, and the request is handled again after that.
             if (isUp && map.isUp(osd)) {
-                osdmap.change(inc -> inc.xorState(osd, OsdState.UP));
+                osdmap.markDownForBoot(osd);
             }
             proposals.whenCommitted(() -> proposals.whenWriteable(() -> boot(session, osd, m)));
             return;

@@ -62,7 +62,8 @@ public final class OsdmapService extends PaxosService {
 
     /**
      * An epoch takes the boots of one in so many OSDs, or {@link #CHANGES_MAX} if that is more. The cost of an epoch
-     * grows with the cluster, so the number of epochs for a boot of all OSDs must not.
+     * grows with the cluster, so the number of epochs for a boot of all OSDs must not. {@link #markDownForBoot} counts
+     * as a boot.
      */
     private static final int BOOT_EPOCHS = 4;
 
@@ -90,6 +91,7 @@ public final class OsdmapService extends PaxosService {
     private CreatingPgs storedCreating = CreatingPgs.NONE;
     private OsdMapIncremental.Builder pending;
     private int pendingChanges;
+    private int pendingBoots;
     private int pendingPgTemps;
     private long pendingMetadataBytes;
     private long nextEpochNanos;
@@ -99,7 +101,7 @@ public final class OsdmapService extends PaxosService {
     /** Whether {@link #pendingMap} lacks changes of pg_temp or up_thru. */
     private boolean lacksPeeringChanges;
 
-    /** The OSDs whose boots {@link #pendingMap} lacks. */
+    /** The OSDs whose boots, or {@linkplain #markDownForBoot first steps} of them, {@link #pendingMap} lacks. */
     private final BitSet lackedBoots = new BitSet();
 
     /**
@@ -173,7 +175,7 @@ public final class OsdmapService extends PaxosService {
     protected boolean isFull() {
         return pendingChanges >= CHANGES_MAX
                 || pendingPgTemps >= PG_TEMPS_MAX
-                || pendingMetadata.size() >= Math.max(CHANGES_MAX, map.maxOsd() / BOOT_EPOCHS)
+                || pendingBoots >= Math.max(CHANGES_MAX, map.maxOsd() / BOOT_EPOCHS)
                 || pendingMetadataBytes >= METADATA_BYTES_MAX;
     }
 
@@ -267,12 +269,22 @@ public final class OsdmapService extends PaxosService {
 
     /** Adds the boot of an OSD to the next epoch. The change must concern only the entry of that OSD. */
     void boot(int osd, Map<String, String> metadata, Consumer<OsdMapIncremental.Builder> change) {
-        propose();
-        change.accept(pending);
-        lackedBoots.set(osd);
+        changeForBoot(osd, change);
         Bytes encoded = DaemonMetadata.encode(metadata);
         pendingMetadata.put(osd, encoded);
         pendingMetadataBytes += encoded.size();
+    }
+
+    /** Marks the previous process of a booting OSD down. It must be up in {@link #pendingMapFor}. */
+    void markDownForBoot(int osd) {
+        changeForBoot(osd, inc -> inc.xorState(osd, OsdState.UP));
+    }
+
+    private void changeForBoot(int osd, Consumer<OsdMapIncremental.Builder> change) {
+        propose();
+        change.accept(pending);
+        lackedBoots.set(osd);
+        pendingBoots++;
     }
 
     void setPgTemp(PgId pg, List<Integer> acting) {
@@ -366,6 +378,7 @@ public final class OsdmapService extends PaxosService {
         pending = OsdMapIncremental.after(map);
         pendingMap = null;
         pendingChanges = 0;
+        pendingBoots = 0;
         pendingPgTemps = 0;
         pgsToRecreate.clear();
         pendingMetadata.clear();
