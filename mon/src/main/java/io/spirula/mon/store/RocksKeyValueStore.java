@@ -297,17 +297,6 @@ public final class RocksKeyValueStore implements KeyValueStore {
         }
     }
 
-    /** Returns the native memory of the memtables, the block cache and the open tables. */
-    long memoryBytes() {
-        try {
-            return db.getLongProperty("rocksdb.size-all-mem-tables")
-                    + db.getLongProperty("rocksdb.block-cache-usage")
-                    + db.getLongProperty("rocksdb.estimate-table-readers-mem");
-        } catch (RocksDBException e) {
-            throw failure(where, e);
-        }
-    }
-
     /** Reads a value without changing any file. Returns null also if the store cannot be read. */
     static @Nullable Bytes peek(Path directory, String prefix, String name) {
         if (!Files.isRegularFile(directory.resolve("CURRENT")) || RocksManifestCheck.damage(directory) != null) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
@@ -16,6 +17,8 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 
 class RocksKeyValueStoreTest extends KeyValueStoreContract {
     @TempDir
@@ -193,7 +196,7 @@ class RocksKeyValueStoreTest extends KeyValueStoreContract {
 
     /** The store gets twice as much data as the bound, and every value is read again after it has left the memtable. */
     @Test
-    void theMemoryStaysBoundedDuringManyCommitsAndReads() {
+    void theMemoryStaysBoundedDuringManyCommitsAndReads() throws ReflectiveOperationException, RocksDBException {
         int commits = 80;
         int values = 64;
         byte[] value = new byte[8 << 10];
@@ -211,7 +214,13 @@ class RocksKeyValueStoreTest extends KeyValueStoreContract {
                 assertThat(store.get("osdmap", key / values + "." + key % values))
                         .isNotNull();
             }
-            assertThat(store.memoryBytes()).isBetween(4L << 20, 20L << 20);
+            Field field = RocksKeyValueStore.class.getDeclaredField("db");
+            field.setAccessible(true);
+            RocksDB db = (RocksDB) field.get(store);
+            assertThat(db.getLongProperty("rocksdb.size-all-mem-tables")
+                            + db.getLongProperty("rocksdb.block-cache-usage")
+                            + db.getLongProperty("rocksdb.estimate-table-readers-mem"))
+                    .isBetween(4L << 20, 20L << 20);
         }
     }
 
