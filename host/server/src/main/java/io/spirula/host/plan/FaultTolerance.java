@@ -1,6 +1,8 @@
 package io.spirula.host.plan;
 
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.OsdMapEntry;
+import io.spirula.common.maps.OsdState;
 import io.spirula.common.maps.UpActing;
 import io.spirula.common.maps.pool.PgPool;
 import java.util.Collections;
@@ -85,9 +87,26 @@ public record FaultTolerance(int serving, int keeping) {
         return losses;
     }
 
-    /** Returns the bytes that a pool can hold before the first device is full, if the devices hold nothing else. */
+    /**
+     * Returns the bytes that a pool can hold before the first device is full, if the devices hold nothing else. The
+     * shards of an OSD that is down or out will need room again, so the space that they leave does not count.
+     */
     public static long usableBytes(ClusterState state, String poolName) {
         OsdMap map = state.map();
+        OsdMap complete = map.toBuilder()
+                .osds(map.osds().stream().map(FaultTolerance::upAndIn).toList())
+                .build();
+        return Math.min(usableBytes(map, poolName, devices(state)), usableBytes(complete, poolName, devices(state)));
+    }
+
+    private static OsdMapEntry upAndIn(OsdMapEntry row) {
+        return row.has(OsdState.EXISTS)
+                ? row.withState(row.state() | OsdState.UP)
+                        .withWeight(row.weight() == OsdMapEntry.OUT ? OsdMapEntry.IN : row.weight())
+                : row;
+    }
+
+    private static long usableBytes(OsdMap map, String poolName, Function<Integer, String> devices) {
         long id = map.poolId(poolName);
         PgPool pool = map.pool(id);
         if (pool == null) {
@@ -96,21 +115,12 @@ public record FaultTolerance(int serving, int keeping) {
         Map<String, List<Integer>> shards = map.poolToUpActing(id).stream()
                 .flatMap(pg -> pg.up().stream())
                 .filter(osd -> osd != UpActing.NONE)
-                .collect(Collectors.groupingBy(devices(state)));
+                .collect(Collectors.groupingBy(devices));
         double shardBytes = shards.values().stream()
                 .mapToDouble(osds -> deviceBytes(map, osds.getFirst()) / osds.size())
                 .min()
                 .orElse(0);
-        // The shards of an absent directory will need room again, so the space that they leave does not count.
-        double allBytes = IntStream.range(0, map.maxOsd())
-                .boxed()
-                .collect(Collectors.toMap(devices(state), osd -> deviceBytes(map, osd), Math::max))
-                .values()
-                .stream()
-                .reduce(0.0, Double::sum);
-        return (long) (Math.min(shardBytes * pool.pgNum(), allBytes / pool.size())
-                * PoolPlan.needed(map, pool)
-                * map.fullRatio());
+        return (long) (shardBytes * pool.pgNum() * PoolPlan.needed(map, pool) * map.fullRatio());
     }
 
     /** Returns the size of an OSD's device. A CRUSH weight is in TiB, with 16 bits after the point. */

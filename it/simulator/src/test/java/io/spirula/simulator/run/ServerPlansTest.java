@@ -263,22 +263,28 @@ class ServerPlansTest {
         assertThat(PoolPlan.unplaceable(site.state()).orElseThrow()).contains("needs 4 machines");
     }
 
-    @Test
-    void theUsableSpaceOfOneDeviceDoesNotGrowWhenOneOfItsDirectoriesFails() {
+    /** Three directories are on a device of 1 TiB. The fourth is there too, or on one of 10 TiB. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theUsableSpaceDoesNotGrowWhenADirectoryFails(boolean hasLargeDevice) {
         Site site = new Site(1, 4, 1, Layout.forDisks(4), 0, 1, 2, 3);
-        site.state()
-                .disks()
-                .forEach(disk ->
-                        site.run(new KnownDisk(disk.osd(), disk.uuid(), disk.host(), "sda", disk.path()).register()));
+        for (KnownDisk disk : site.state().disks()) {
+            boolean isLarge = hasLargeDevice && disk.osd() == 3;
+            site.run(new KnownDisk(disk.osd(), disk.uuid(), disk.host(), isLarge ? "sdb" : "sda", disk.path())
+                    .register());
+            site.run(ClusterCommand.of(
+                    "osd crush reweight", "name", "osd." + disk.osd(), "weight", isLarge ? 10.0 : 1.0));
+        }
         long usable = FaultTolerance.usableBytes(site.state(), GatewayPools.DATA);
+        assertThat(usable).isPositive();
 
         site.cluster.osds().get(1).crash();
         assertThat(simulation.runUntil(() -> !site.cluster.osdMap().isUp(1), PATIENCE))
                 .isTrue();
+        assertThat(FaultTolerance.usableBytes(site.state(), GatewayPools.DATA)).isEqualTo(usable);
 
-        assertThat(FaultTolerance.usableBytes(site.state(), GatewayPools.DATA))
-                .isPositive()
-                .isEqualTo(usable);
+        site.run(ClusterCommand.of("osd out", "ids", List.of("1")));
+        assertThat(FaultTolerance.usableBytes(site.state(), GatewayPools.DATA)).isEqualTo(usable);
     }
 
     @Test
