@@ -13,7 +13,7 @@ import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.IamEntityRegistry;
-import io.spirula.rgw.iam.SessionRevocation;
+import io.spirula.rgw.iam.SessionEpochs;
 import io.spirula.rgw.keyring.EncryptedRecord;
 import io.spirula.rgw.keyring.KeyRing;
 import io.spirula.rgw.keyring.KeySet;
@@ -125,10 +125,13 @@ public record GatewayMetadataBackup(List<Entry> entries) {
      * created during the backup, and garbage collection would remove the indexes of those buckets.
      */
     public CompletableFuture<GatewayMetadataBackup> restore(GatewayStorageLayer gateway) {
-        return decrypted(gateway.keyRing()).thenCompose(plain -> plain.restoreRecords(gateway));
+        // The store decides on epochs before it gets the backup's master key, with which old tokens would open.
+        return decrypted(gateway.keyRing())
+                .thenCompose(plain ->
+                        SessionEpochs.of(gateway).thenCompose(epochs -> plain.restoreRecords(gateway, epochs)));
     }
 
-    private CompletableFuture<GatewayMetadataBackup> restoreRecords(GatewayStorageLayer gateway) {
+    private CompletableFuture<GatewayMetadataBackup> restoreRecords(GatewayStorageLayer gateway, SessionEpochs epochs) {
         List<Entry> restored = new ArrayList<>();
         return take(gateway.store().table(GatewayStorageLayer.ROOT))
                 .thenCompose(present -> restoreKeys(gateway, present).thenCompose(x -> {
@@ -139,7 +142,7 @@ public record GatewayMetadataBackup(List<Entry> entries) {
                             .thenCompose(y -> AsyncLoop.each(
                                     entries,
                                     PARALLEL,
-                                    entry -> restore(gateway, entry, ids)
+                                    entry -> restore(gateway, entry, ids, epochs)
                                             .thenApply(held -> held && restored.add(entry))));
                 }))
                 .thenCompose(x -> restoreRealm(gateway))
@@ -225,11 +228,12 @@ public record GatewayMetadataBackup(List<Entry> entries) {
      * Restores one entry unless it exists, and returns whether it was stored.
      *
      * @param ids the IDs of the zone's buckets, which may have been renamed since the backup
+     * @param epochs keeps the sessions of restored users and roles from returning
      */
-    private static CompletableFuture<Boolean> restore(GatewayStorageLayer gateway, Entry entry, Set<String> ids) {
+    private static CompletableFuture<Boolean> restore(
+            GatewayStorageLayer gateway, Entry entry, Set<String> ids, SessionEpochs epochs) {
         if (entry.cell.section() == TableSection.USER) {
-            return gateway.users()
-                    .replace(null, new SessionRevocation(gateway).restored(User.CODEC.fromBytes(entry.value)));
+            return gateway.users().replace(null, epochs.renewed(User.CODEC.fromBytes(entry.value)));
         }
         if (entry.cell.section() == TableSection.BUCKET) {
             Bucket bucket = Bucket.CODEC.fromBytes(entry.value);
@@ -243,7 +247,7 @@ public record GatewayMetadataBackup(List<Entry> entries) {
         IamEntityRegistry<?> entities =
                 IamEntityRegistry.ofKind(gateway, entry.row.utf8().substring(SETTINGS.size()));
         if (entities != null) {
-            return entities.restore(entry.cell.column().utf8(), entry.value.utf8(), new SessionRevocation(gateway));
+            return entities.restore(entry.cell.column().utf8(), entry.value.utf8(), epochs);
         }
         return gateway.root().commit(new RowCompareAndSet(entry.row).replace(entry.cell, null, entry.value));
     }

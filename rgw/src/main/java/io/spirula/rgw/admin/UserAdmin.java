@@ -15,7 +15,7 @@ import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.Quota;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
-import io.spirula.rgw.iam.SessionRevocation;
+import io.spirula.rgw.iam.SessionEpochs;
 import io.spirula.rgw.notification.TopicRegistry;
 import io.spirula.rgw.policy.OperationMask;
 import io.spirula.rgw.ratelimit.RateLimit;
@@ -161,14 +161,10 @@ public record UserAdmin(GatewayStorageLayer gateway, UserDefaults defaults) {
                 throw missing;
             }
             AdminError.CONFLICT.throwIf(attempt == MAX_ATTEMPTS, "the user is being modified concurrently");
-            User changed = change.apply(before);
-            // The end of a suspension must not bring sessions back.
-            User after = changed.suspended() && !before.suspended()
-                    ? new SessionRevocation(gateway).withoutSessions(changed)
-                    : changed;
-            return checkAliases(before, after)
-                    .thenCompose(x -> gateway.users().replace(before, after))
-                    .thenApply(held -> AttemptOutcome.doneIf(held, after));
+            return SessionEpochs.afterEdit(gateway, before, change.apply(before))
+                    .thenCompose(after -> checkAliases(before, after)
+                            .thenCompose(x -> gateway.users().replace(before, after))
+                            .thenApply(held -> AttemptOutcome.doneIf(held, after)));
         }));
     }
 
@@ -223,7 +219,8 @@ public record UserAdmin(GatewayStorageLayer gateway, UserDefaults defaults) {
 
     /** Ends the user's temporary credentials and console logins. Its permanent keys stay valid. */
     public CompletableFuture<User> revokeSessions(AdminParameters parameters) {
-        return edit(parameters.user(), notFound(), new SessionRevocation(gateway)::withoutSessions);
+        String id = parameters.user();
+        return SessionEpochs.required(gateway).thenCompose(epochs -> edit(id, notFound(), epochs::renewed));
     }
 
     /** Removes a user with its topics. With the parameter purge-data, removes the user's buckets and objects first. */

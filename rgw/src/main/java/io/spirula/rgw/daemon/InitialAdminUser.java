@@ -5,7 +5,7 @@ import io.spirula.rgw.admin.UserCaps;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
-import io.spirula.rgw.iam.SessionRevocation;
+import io.spirula.rgw.iam.SessionEpochs;
 import io.spirula.rgw.operation.DefaultOwnership;
 import java.util.List;
 import java.util.Objects;
@@ -36,19 +36,19 @@ record InitialAdminUser(GatewayStorageLayer gateway, boolean isRoot) {
                 return CompletableFuture.completedFuture(before.keys().getLast());
             }
             User.AccessKey key = given != null ? given : gateway.newAccessKey();
-            User after = (before == null ? newUser() : before).withKey(key);
-            if (isRoot && before != null && before.key(key.accessKey()) == null) {
-                after = after.withKeys(List.of(key));
-            }
-            if (isRoot && before != null && !after.keys().containsAll(before.keys())) {
-                // This also ends the tokens that name no key: those of 0.1.0, and those made from a copy of the store.
-                after = new SessionRevocation(gateway).withoutSessions(after);
-            }
+            User withKey = (before == null ? newUser() : before).withKey(key);
+            User after = isRoot && before != null && before.key(key.accessKey()) == null
+                    ? withKey.withKeys(List.of(key))
+                    : withKey;
             if (after.equals(before)) { // The gateway also starts while its store refuses writes.
                 return CompletableFuture.completedFuture(key);
             }
-            return gateway.users()
-                    .replace(before, after)
+            // A new epoch also ends the tokens that name no key: those of 0.1.0, and those from a copy of the store.
+            CompletableFuture<User> complete =
+                    isRoot && before != null && !after.keys().containsAll(before.keys())
+                            ? SessionEpochs.of(gateway).thenApply(epochs -> epochs.renewed(after))
+                            : CompletableFuture.completedFuture(after);
+            return complete.thenCompose(user -> gateway.users().replace(before, user))
                     .thenCompose(done -> done ? CompletableFuture.completedFuture(key) : findAgain(before, given, key));
         });
     }

@@ -114,10 +114,12 @@ public record IamEntityRegistry<T extends IamEntityRegistry.IamEntity>(
     }
 
     /** Restores an IAM entity from a backup entry, unless its ID or key is taken. Returns whether it was stored. */
-    public CompletableFuture<Boolean> restore(String name, String text, SessionRevocation sessions) {
-        return name.startsWith(ID)
-                ? add(sessions.restored(IamJson.parse(text, type)))
-                : CompletableFuture.completedFuture(false);
+    public CompletableFuture<Boolean> restore(String name, String text, SessionEpochs epochs) {
+        if (!name.startsWith(ID)) {
+            return CompletableFuture.completedFuture(false);
+        }
+        IamEntity entity = IamJson.parse(text, type);
+        return add(entity instanceof Role role ? epochs.renewed(role) : entity);
     }
 
     /** Stores a new entity. Returns false if its key is taken. */

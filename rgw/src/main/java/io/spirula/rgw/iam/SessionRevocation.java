@@ -27,26 +27,6 @@ public record SessionRevocation(GatewayStorageLayer gateway) {
         return Objects.requireNonNullElse(role.sessionEpoch(), "");
     }
 
-    /** Returns a user with a new epoch. Storing it ends all sessions that the user has started, in any role. */
-    public User withoutSessions(User user) {
-        return user.withSetting(UserSettingNames.SESSION_EPOCH, gateway.uniqueName());
-    }
-
-    /** Returns a user from a backup without the sessions that its deletion, or an earlier revocation, has ended. */
-    public User restored(User user) {
-        return isFinalized() ? withoutSessions(user) : user;
-    }
-
-    /** Returns an entity from a backup like {@link #restored(User)}. */
-    IamEntityRegistry.IamEntity restored(IamEntityRegistry.IamEntity entity) {
-        return entity instanceof Role role && isFinalized() ? role.withSessionEpoch(gateway.uniqueName()) : entity;
-    }
-
-    /** Returns false while a new epoch would also refuse the future sessions from this zone's gateways of 0.1.0. */
-    private boolean isFinalized() {
-        return gateway.keyRing().isFinalized().getAsBoolean();
-    }
-
     /**
      * Ends all sessions of a role, and those that they have started. Fails with NoSuchEntity if there is no such role.
      *
@@ -54,9 +34,10 @@ public record SessionRevocation(GatewayStorageLayer gateway) {
      */
     public CompletableFuture<Role> revokeRole(String owner, String name) {
         IamEntityRegistry<Role> roles = IamEntityRegistry.roles(gateway);
-        return roles.findByKey(Role.key(owner, name))
-                .thenApply(found -> S3Error.NO_SUCH_ENTITY.throwIfNull(found, "There is no role %s.", name))
-                .thenCompose(role -> roles.update(role.id(), now -> now.withSessionEpoch(gateway.uniqueName())));
+        return SessionEpochs.required(gateway)
+                .thenCompose(epochs -> roles.findByKey(Role.key(owner, name))
+                        .thenApply(found -> S3Error.NO_SUCH_ENTITY.throwIfNull(found, "There is no role %s.", name))
+                        .thenCompose(role -> roles.update(role.id(), epochs::renewed)));
     }
 
     /**

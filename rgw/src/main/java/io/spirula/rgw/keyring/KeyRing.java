@@ -60,6 +60,17 @@ public record KeyRing(
                 : completedFuture(false);
     }
 
+    /** Like {@link #exists}, but creates no ring: a finalized store without any key counts as having one. */
+    public CompletableFuture<Boolean> excludesOldRelease() {
+        if (!isFinalized.getAsBoolean()) {
+            return completedFuture(false);
+        }
+        return store.read()
+                .thenCompose(keys -> keys.primary(KeyPurpose.SSE).isPresent()
+                        ? completedFuture(true)
+                        : masterKey().thenApply(old -> old.keys().isEmpty()));
+    }
+
     /** Returns whether the ring {@link #exists} as it was last read, which a gateway does every few seconds. */
     public boolean isKnownToExist() {
         return isFinalized.getAsBoolean()

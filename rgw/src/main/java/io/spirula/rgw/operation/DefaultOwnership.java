@@ -21,7 +21,8 @@ public enum DefaultOwnership {
 
     /** The advice for a store whose operator has made no choice. */
     public static final String ADVICE = "S3 users keep their access to what they upload to the buckets of others;"
-            + " 'radosgw-admin ownership set --object-owner=bucket-owner' ends that";
+            + " 'radosgw-admin ownership set --object-owner=bucket-owner' ends that"
+            + " (after an upgrade from 0.1, finalize it first)";
 
     /** The key in a gateway's status report whose value is "false" while the operator has made no choice. */
     public static final String STATUS_KEY = "ownership_chosen";

@@ -6,7 +6,7 @@ import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserRegistry;
 import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.iam.IdentityPolicies;
-import io.spirula.rgw.iam.SessionRevocation;
+import io.spirula.rgw.iam.SessionEpochs;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -83,12 +83,9 @@ public record DeclaredUser(Origin origin, String id, List<Key> keys, List<Attach
                             .suspended()) {
                 report.note("stays suspended");
             }
-            // The end of a suspension must not bring sessions back.
-            User after = edited.suspended() && !before.suspended()
-                    ? new SessionRevocation(gateway).withoutSessions(edited)
-                    : edited;
-            return requireFreeNames(context, after)
-                    .thenCompose(unused -> withPolicies(context, after, report))
+            return requireFreeNames(context, edited)
+                    .thenCompose(unused -> SessionEpochs.afterEdit(gateway, before, edited))
+                    .thenCompose(after -> withPolicies(context, after, report))
                     .thenApply(complete -> () -> gateway.users().replace(stored, complete));
         });
     }

@@ -89,6 +89,11 @@ final class AccessCommands {
     private static void setOwnership(AdminInvocation session) {
         DefaultOwnership wanted = DefaultOwnership.named(session.required("object-owner"))
                 .orElseThrow(() -> AdminCommandFailed.invalid("ERROR: --object-owner is bucket-owner or uploader"));
+        // A gateway of 0.1.0 would go on treating the uploader as the owner.
+        if (wanted == DefaultOwnership.BUCKET_OWNER
+                && !AdminInvocation.await(session.gateway().keyRing().excludesOldRelease())) {
+            throw AdminCommandFailed.invalid("ERROR: bucket-owner needs 'radosgw-admin upgrade finalize' in all zones");
+        }
         if (session.has("bucket")) {
             Bucket bucket = session.bucket();
             session.await("ERROR: ", () -> session.gateway().buckets().update(bucket, wanted::storedIn));

@@ -5,7 +5,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.rgw.admin.GatewayMetadataBackup;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.iam.SessionRevocation;
+import io.spirula.rgw.iam.SessionEpochs;
 import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.tools.monstore.ClusterBackupFile;
 import java.io.IOException;
@@ -40,8 +40,8 @@ final class BackupCommands {
         String id = session.parameters().user();
         GatewayMetadataBackup backup =
                 AdminInvocation.await(read(session).decrypted(session.gateway().keyRing()));
-        User user = new SessionRevocation(session.gateway())
-                .restored(AdminCommandFailed.found(backup.user(id), "ERROR: the backup has no user " + id));
+        User user = AdminInvocation.await(SessionEpochs.of(session.gateway()))
+                .renewed(AdminCommandFailed.found(backup.user(id), "ERROR: the backup has no user " + id));
         if (!AdminInvocation.await(session.gateway().users().replace(null, user))) {
             throw new AdminCommandFailed(
                     Errno.EEXIST,

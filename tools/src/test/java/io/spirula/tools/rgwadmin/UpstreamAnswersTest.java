@@ -14,7 +14,9 @@ import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.NewObjectMetadata;
 import io.spirula.rgw.gateway.Versioning;
+import io.spirula.rgw.keyring.KeyRing;
 import io.spirula.rgw.store.MemoryStore;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.SyncLimits;
@@ -580,5 +582,26 @@ class UpstreamAnswersTest {
         assertThat(run("ownership get")).contains("\"uploader\"");
         assertThat(run("ownership set --object-owner=nobody")).endsWith("= 22\n");
         assertThat(run("ownership set --object-owner=bucket-owner")).contains("\"bucket-owner\"");
+    }
+
+    @Test
+    void commandsThatTheOldReleaseWouldIgnoreWaitUntilTheRingReplacesItsMasterKey() throws IOException {
+        gateway.root()
+                .commit(new RowCompareAndSet(KeyRing.MASTER_KEY_ROW)
+                        .replace(KeyRing.MASTER_KEY, null, Bytes.of("ab".repeat(32))))
+                .join();
+        run("user create --uid=s --display-name=S");
+        for (String command : List.of(
+                "user revoke-sessions --uid=s",
+                "role revoke-sessions --role-name=reader",
+                "ownership set --object-owner=bucket-owner",
+                "ownership set --object-owner=bucket-owner --bucket=photos")) {
+            assertThat(run(command))
+                    .contains("needs 'radosgw-admin upgrade finalize' in all zones")
+                    .endsWith("= 22\n")
+                    .hasLineCount(2);
+        }
+        assertThat(run("ownership get")).contains("\"chosen\":false");
+        assertThat(run("ownership set --object-owner=uploader")).contains("\"chosen\":true");
     }
 }
