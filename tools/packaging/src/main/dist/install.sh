@@ -18,6 +18,16 @@ system_files() {
   [ ! -d "$1/share/system" ] || find "$1/share/system" -type f -printf '%P\n' | grep -vE '^(DEBIAN/|etc/dpkg/|release$)'
 }
 
+# field NAME FILE: prints a field of a release's description, if the file exists.
+field() {
+  [ ! -e "$2" ] || sed -n "s/^$1: //p" "$2"
+}
+
+# is_older VERSION OTHER: compares the numbers of two versions.
+is_older() {
+  ! printf '%s\n' "${2%%~*}" "${1%%~*}" | sort --version-sort --check=quiet
+}
+
 remove_system_files() {
   system_files $home | grep -v ^etc/ | while read -r file; do rm -f "/$file"; done
 }
@@ -31,6 +41,7 @@ if [ "$*" = --remove ]; then
   [ -d $home ] || fail "nothing is installed in $home"
   rm -f $home/installed
   sh "$source/share/system/DEBIAN/prerm" remove
+  systemctl disable --quiet spirula-smart.timer || true
   remove_system_files
   rm -rf $home /etc/logrotate.d/00-spirula
   systemctl daemon-reload
@@ -46,6 +57,17 @@ for program in useradd setpriv pgrep; do
 done
 
 [ -d $home ] || [ ! -d $home.old ] || mv $home.old $home # An interrupted run has left the operator's jars there.
+
+version=$(field Version "$source/share/system/release") present=$(field Version $home/share/system/release)
+if [ -n "$present" ] && [ -z "${SPIRULA_SKIP_VERSION_CHECK-}" ]; then
+  oldest=$(field Spirula-Upgrades-From "$source/share/system/release")
+  ! is_older "$present" "$oldest" ||
+    fail "version $version can't work with version $present, so nothing was changed: upgrade to $oldest first"
+  ! is_older "$version" "$(echo "$present" | cut -d. -f1,2)" ||
+    fail "version $version may be unable to read the data of version $present, so nothing was changed:" \
+      "if the changelog of $present allows going back, set SPIRULA_SKIP_VERSION_CHECK=1"
+fi
+previous=$(field Version $home/installed)
 
 # The daemons go on running until the copy is complete.
 rm -rf $home.new
@@ -70,7 +92,7 @@ system_files $home | while read -r file; do
     *) install -D -m 644 "$home/share/system/$file" "/$file" ;;
   esac
 done
-sh $home/share/system/DEBIAN/postinst configure
+sh $home/share/system/DEBIAN/postinst configure "$previous"
 sync -f $home
 cp $home/share/system/release $home/installed # 'spirula' reads the version here.
 echo "installed in $home"

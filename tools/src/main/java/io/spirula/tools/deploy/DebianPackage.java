@@ -13,8 +13,17 @@ import java.util.stream.Stream;
  * @param upgradesFrom the oldest version whose data this version reads, and beside whose daemons it runs
  * @param formats the OSD store formats that this version can open, in ascending order
  * @param gatewayFormat the newest format of the S3 gateway's store that this version can open
+ * @param architecture Debian's name for the kind of processor, such as amd64
+ * @param neededKib the space for a copy of the package and for its files
  */
-record DebianPackage(Path file, Version version, Version upgradesFrom, List<Integer> formats, Version gatewayFormat) {
+record DebianPackage(
+        Path file,
+        Version version,
+        Version upgradesFrom,
+        List<Integer> formats,
+        Version gatewayFormat,
+        String architecture,
+        long neededKib) {
     /**
      * Reads the control fields of a package file.
      *
@@ -26,17 +35,19 @@ record DebianPackage(Path file, Version version, Version upgradesFrom, List<Inte
         }
         Host.ScriptResult fields =
                 local.run(HostScript.DESCRIBE_PACKAGE.with(file.toAbsolutePath().toString()));
-        if (!fields.isOk() || !fields.out().matches("spirula \\S+ \\S+( [0-9]{1,9})+;\\S*")) {
+        if (!fields.isOk() || !fields.out().matches("spirula \\S+ \\S+( [0-9]{1,9})+;[^;\\s]*;[\\w-]+;[0-9]{1,12}")) {
             throw new DeployException(file + " is not a package of Spirula 0.1.0 or later: "
                     + (fields.isOk() ? fields.out() : fields.error()));
         }
-        String[] parts = fields.out().split(";", 2);
+        String[] parts = fields.out().split(";", 4);
         String[] words = parts[0].split(" ");
         return new DebianPackage(
                 file,
                 VersionRules.parse(words[1], file.toString()),
                 VersionRules.parse(words[2], file.toString()),
                 Stream.of(words).skip(3).map(Integer::valueOf).toList(),
-                VersionRules.parse(parts[1].isEmpty() ? StoreFormat.V0_1.release() : parts[1], file.toString()));
+                VersionRules.parse(parts[1].isEmpty() ? StoreFormat.V0_1.release() : parts[1], file.toString()),
+                parts[2],
+                file.toFile().length() / 1024 + Long.parseLong(parts[3]));
     }
 }

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -33,6 +34,7 @@ record Deployment(
         ClusterCommandClient cluster, Function<String, Host> hosts, PrintStream out, Runnable pause, boolean isDryRun) {
     private static final String KEY = "spirula/host/";
     private static final String UNFINISHED = "spirula/upgrading/";
+    private static final String UPGRADE_RUN = "spirula/upgrade-run";
     private static final String DOWNGRADE_LIMIT = "spirula/downgrade-limit";
     private static final Duration OSD_START = Duration.ofMinutes(5);
     private static final long REPORT_SECONDS = 15;
@@ -105,6 +107,22 @@ record Deployment(
 
     void finish(String name) {
         cluster.run("config-key rm", Map.of("key", UNFINISHED + name));
+    }
+
+    /**
+     * Makes the caller the only upgrade that may go on. A lock would outlast a killed command, so the newest one wins.
+     *
+     * @return a check that throws a {@link DeployException} once another upgrade has called this method
+     */
+    Runnable takeOverUpgrade() {
+        String run = UUID.randomUUID().toString();
+        cluster.run("config-key set", Map.of("key", UPGRADE_RUN, "val", run));
+        return () -> {
+            if (!run.equals(values(UPGRADE_RUN).get(""))) {
+                throw new DeployException(
+                        "another 'spirula upgrade' has been started, and continues in place of this one");
+            }
+        };
     }
 
     /** Returns the oldest version that reads the data of the versions from which the cluster was downgraded. */

@@ -74,6 +74,10 @@ record GatewayCommands(Deployment deployment) {
         Host host = deployment.member(name);
         String id = "rgw." + name;
         EntityName entity = EntityName.client(id);
+        if (!deployment.hasKey(entity.toString())) {
+            // Older daemons grant nothing for the 'profile rgw' of a new key.
+            new VersionRules(deployment).requireEverywhere("0.2", "a new gateway");
+        }
         String[] files = Stream.concat(
                         Stream.of(id), Frontend.files(frontend.certificate, frontend.privateKey).stream())
                 .toArray(String[]::new);
@@ -97,10 +101,10 @@ record GatewayCommands(Deployment deployment) {
         deployment.run(host, name, "start the gateway " + id, HostScript.START_GATEWAY.with(id, keyring, frontends));
         String probe = HostScript.PROBE_GATEWAY.with(
                 Stream.concat(Stream.of(id), ports.stream()).toArray(String[]::new));
-        deployment.await(id + " answers on port " + String.join(" and ", ports), START, () -> {
-            Host.ScriptResult result = host.run(probe);
-            return result.isOk() ? null : result.error();
-        });
+        deployment.await(
+                id + " answers on port " + String.join(" and ", ports),
+                START,
+                () -> host.run(probe).problem());
         deployment.await("health watches " + id, START, () -> whyUnwatched(name));
         if (!deployment.isDryRun()) {
             deployment.out().println(name + ": the gateway serves S3 on port " + String.join(" and ", ports));

@@ -1,6 +1,7 @@
 package io.spirula.tools.deploy;
 
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /** A host on which commands run as root. */
 interface Host {
@@ -23,6 +24,12 @@ interface Host {
 
         boolean isOk() {
             return code == 0;
+        }
+
+        /** Returns null if the script has succeeded, and otherwise its error, for {@link Deployment#await}. */
+        @Nullable
+        String problem() {
+            return isOk() ? null : error;
         }
 
         boolean isUnreachable() {

@@ -14,8 +14,10 @@ import java.util.stream.Stream;
  * would then fail.
  */
 enum HostScript {
+    ADMIT_DOWNGRADE,
     CHECK_GATEWAY(Effect.READS),
     CHECK_OSD_DISKS(Effect.READS),
+    CHECK_PACKAGE_FITS(Effect.READS),
     CLOSE_VOLUMES,
     COLLECT_FACTS(Effect.READS),
     CREATE_FIRST_MONITOR,
@@ -33,6 +35,8 @@ enum HostScript {
     PREPARE_OSD,
     PRINT_FSID(Effect.READS),
     PRINT_NAME(Effect.READS),
+    PROBE_DPKG(Effect.READS),
+    PROBE_ENABLED_GATEWAYS(Effect.READS),
     PROBE_GATEWAY(Effect.READS),
     PROBE_HOST(Effect.READS),
     PROBE_OSD(Effect.READS),

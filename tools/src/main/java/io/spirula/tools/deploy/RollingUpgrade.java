@@ -26,25 +26,66 @@ record RollingUpgrade(Deployment deployment, Duration timeout, boolean interrupt
     private static final String NOOUT = "noout";
 
     void run(DebianPackage release) {
+        Map<String, InstalledPackage> before = installations(release);
+        VersionRules rules = new VersionRules(deployment);
+        if (!before.values().stream().allMatch(installed -> installed.is(release))) {
+            before.forEach((name, installed) -> {
+                if (!installed.is(release)) {
+                    requireFit(name, release);
+                }
+            });
+            rules.admit(release, before);
+        }
+        Runnable requireTurn = deployment.takeOverUpgrade();
+        // Another upgrade may have changed a host before it was taken over.
+        installations(release).forEach((name, installed) -> {
+            if (!installed.is(release)) {
+                install(name, release, requireTurn);
+            } else if (deployment.unfinished().containsKey(name)) {
+                change(name, requireTurn, () -> requireRunningOsd(name));
+            }
+        });
+        requireTurn.run();
+        deployment.out().println("all hosts have version " + release.version());
+        rules.reportOthersThan(release.version());
+        new GatewayUpgrade(deployment).remind();
+    }
+
+    /** Returns the hosts' packages, first those of the hosts whose upgrade is unfinished. */
+    private Map<String, InstalledPackage> installations(DebianPackage release) {
         Set<String> unfinished = deployment.unfinished().keySet();
         Map<String, InstalledPackage> hosts = new LinkedHashMap<>();
         deployment.inventory().keySet().stream()
                 .sorted(Comparator.comparing(name -> !unfinished.contains(name)))
-                .forEach(name -> hosts.put(name, installation(name, release)));
-        VersionRules rules = new VersionRules(deployment);
-        if (!hosts.values().stream().allMatch(installed -> installed.is(release))) {
-            rules.admit(release, hosts);
+                .forEach(name -> {
+                    if (deployment.isInMaintenance(name)) {
+                        throw new DeployException(name + " is in maintenance, so nothing was changed now: run"
+                                + " 'spirula maintenance exit " + name + "' first");
+                    }
+                    if (unfinished.contains(name)) {
+                        awaitDpkg(name); // An earlier command's dpkg may still run.
+                    }
+                    hosts.put(name, installation(name, release));
+                });
+        return hosts;
+    }
+
+    private void requireFit(String name, DebianPackage release) {
+        String script = HostScript.CHECK_PACKAGE_FITS.with(release.architecture(), Long.toString(release.neededKib()));
+        Host.ScriptResult result = deployment.host(name).run(script);
+        if (!result.isOk()) {
+            throw new DeployException(name + " can't install version " + release.version()
+                    + ", so nothing was changed now: " + result.error());
         }
-        hosts.forEach((name, installed) -> {
-            if (!installed.is(release)) {
-                install(name, release);
-            } else if (unfinished.contains(name)) {
-                change(name, () -> requireRunningOsd(name));
-            }
+    }
+
+    /** Waits while another program uses a host's dpkg. The next step reports a host that does not answer. */
+    private void awaitDpkg(String name) {
+        Host host = deployment.host(name);
+        deployment.await("dpkg is free on " + name, timeout, () -> {
+            Host.ScriptResult result = host.run(HostScript.PROBE_DPKG.with());
+            return result.isUnreachable() ? null : result.problem();
         });
-        deployment.out().println("all hosts have version " + release.version());
-        rules.reportOthersThan(release.version());
-        new GatewayUpgrade(deployment).remind();
     }
 
     /**
@@ -87,9 +128,11 @@ record RollingUpgrade(Deployment deployment, Duration timeout, boolean interrupt
         return installed;
     }
 
-    private void install(String name, DebianPackage release) {
+    private void install(String name, DebianPackage release, Runnable requireTurn) {
         Host host = deployment.host(name);
-        // The slow copy comes before the health check, which must be recent when the daemons stop.
+        awaitDpkg(name);
+        requireTurn.run();
+        // The slow steps come before the health check, which must be recent when the daemons stop.
         Host.ScriptResult copied = host.copy(release.file(), PACKAGE_COPY);
         if (!copied.isOk()) {
             throw new DeployException("can't copy the package to " + name + ": " + copied.error());
@@ -97,6 +140,7 @@ record RollingUpgrade(Deployment deployment, Duration timeout, boolean interrupt
         awaitOkToStop(name);
         change(
                 name,
+                requireTurn,
                 () -> deployment.run(
                         host, name, "install " + release.version(), HostScript.INSTALL_PACKAGE.with(PACKAGE_COPY)));
     }
@@ -132,11 +176,14 @@ record RollingUpgrade(Deployment deployment, Duration timeout, boolean interrupt
     }
 
     /**
-     * Runs {@code work}, which restarts a host's daemons, and waits until the cluster is healthy again. Sets the flag
-     * noout for the host meanwhile, so that its OSDs are not marked out. If the operator had already set the flag, it
-     * is not cleared afterwards.
+     * Runs {@code work}, which restarts a host's daemons, and waits until the cluster is healthy again and the host's
+     * gateways serve. Sets the flag noout for the host meanwhile, so that its OSDs are not marked out. If the operator
+     * had already set the flag, it is not cleared afterwards.
+     *
+     * @param requireTurn ends this upgrade if another one has taken over, which then owns the host's record and flag
      */
-    private void change(String name, Runnable work) {
+    private void change(String name, Runnable requireTurn, Runnable work) {
+        requireTurn.run();
         boolean isOwnFlag = !deployment.osdsOf(name).isEmpty()
                 && (NOOUT.equals(deployment.unfinished().get(name)) || !deployment.hasFlag(name, NOOUT));
         Map<String, Object> flag = Map.of("flags", NOOUT, "who", List.of(name));
@@ -144,15 +191,18 @@ record RollingUpgrade(Deployment deployment, Duration timeout, boolean interrupt
         if (isOwnFlag) {
             deployment.cluster().run("osd set-group", flag);
         }
+        requireTurn.run(); // Either this upgrade ends here, or a later one finds the record.
         try {
             work.run();
             awaitHealth("after " + name + " was upgraded");
+            awaitGateways(name);
         } catch (DeployException e) {
             if (isOwnFlag) {
-                clearAfterFailure(name, flag);
+                clearAfterFailure(name, requireTurn, flag);
             }
             throw e;
         }
+        requireTurn.run();
         if (isOwnFlag) {
             deployment.cluster().run("osd unset-group", flag);
         }
@@ -163,13 +213,23 @@ record RollingUpgrade(Deployment deployment, Duration timeout, boolean interrupt
      * Clears a host's flag noout after its upgrade has failed. Its OSDs may stay down, so the cluster must be able to
      * mark them out and recover their data.
      */
-    private void clearAfterFailure(String name, Map<String, Object> flag) {
+    private void clearAfterFailure(String name, Runnable requireTurn, Map<String, Object> flag) {
         try {
+            requireTurn.run();
             deployment.cluster().run("osd unset-group", flag);
             deployment.begin(name, "");
         } catch (DeployException e) {
             deployment.out().println(name + " keeps the flag noout until the next upgrade: " + e.getMessage());
         }
+    }
+
+    /** Waits for a host's S3 gateways. The cluster's health does not depend on them in all releases. */
+    private void awaitGateways(String name) {
+        Host host = deployment.host(name);
+        deployment.await(
+                "the gateways of " + name + " serve",
+                timeout,
+                () -> host.run(HostScript.PROBE_ENABLED_GATEWAYS.with()).problem());
     }
 
     private void awaitHealth(String when) {

@@ -329,6 +329,9 @@ public final class Spirula {
         if (waitSeconds < 0) {
             throw new DeployException("--wait needs a number of seconds");
         }
+        // The upgrade replaces this program's Java runtime, and the helper that starts processes by default would then
+        // refuse this JVM's version.
+        System.setProperty("jdk.lang.Process.launchMechanism", "FORK");
         DebianPackage release = DebianPackage.of(file, local);
         // The upgrade replaces this program's jars. A search for a missing resource opens all of them now, so that
         // classes can still be loaded afterwards.

@@ -1,5 +1,6 @@
 package io.spirula.tools.deploy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.env.LogRateLimiter;
 import java.lang.module.ModuleDescriptor.Version;
 import java.util.ArrayList;
@@ -20,6 +21,10 @@ import java.util.stream.Stream;
 record VersionRules(Deployment deployment) {
     private static final int NAMES_SHOWN = 5;
     private static final Pattern RGW_PROFILE = Pattern.compile("\\bprofile[\\s=]+rgw\\b");
+    /** The settings with which a gateway of release 0.1 would not start, or would store plain text. */
+    private static final Pattern NEW_ENCRYPTION =
+            Pattern.compile("rgw_crypt_(s3_kms_backend=vault|vault_addr=.+|encrypt_all=(?!none$).+)");
+
     private static final Pattern VERSION = Pattern.compile("\\d{1,9}(\\.\\d{1,9}){0,3}([-~][A-Za-z0-9.]{1,40}){0,3}");
 
     /**
@@ -37,8 +42,8 @@ record VersionRules(Deployment deployment) {
     }
 
     /**
-     * Checks that a package can be installed host by host. If that is a downgrade, stores its limit in the cluster: the
-     * newer version's data stays when its package is gone.
+     * Checks that a package can be installed host by host. If that is a downgrade, stores its limit in the cluster,
+     * because the newer version's data stays when its package is gone, and lets the hosts' dpkg accept the package.
      *
      * @throws DeployException if the package cannot work with a host, a running daemon or the cluster's data
      */
@@ -73,10 +78,12 @@ record VersionRules(Deployment deployment) {
                 admitFirstRelease(target, current);
             }
             admitDowngrade(target, current, hosts.values());
+            String script = HostScript.ADMIT_DOWNGRADE.with(target.toString());
+            hosts.keySet().forEach(name -> deployment.run(deployment.host(name), name, "accept " + target, script));
         }
     }
 
-    /** Checks that the cluster uses none of the features without which a daemon of release 0.1 would not start. */
+    /** Checks that the cluster uses none of the features without which a daemon of release 0.1 would not work. */
     private void admitFirstRelease(Version target, Version current) {
         List<String> encrypted = new EncryptionDiagnosis(deployment).encryptedDaemons();
         if (!encrypted.isEmpty()) {
@@ -99,6 +106,18 @@ record VersionRules(Deployment deployment) {
                     "version " + target + " lacks the 'profile rgw' of version " + current
                             + ", which is in the caps of " + String.join(", ", narrowKeys),
                     "remove those gateways with 'spirula remove-gateway', and add them again afterwards");
+        }
+        for (JsonNode option : deployment.cluster().run("config dump")) {
+            String setting =
+                    option.path("name").asText() + "=" + option.path("value").asText();
+            if (NEW_ENCRYPTION.matcher(setting).matches()) {
+                throw refusal(
+                        "version " + target + " lacks the option "
+                                + option.path("name").asText() + " of version " + current,
+                        "remove it with 'ceph config rm "
+                                + option.path("section").asText() + " "
+                                + option.path("name").asText() + "'");
+            }
         }
     }
 
@@ -134,6 +153,21 @@ record VersionRules(Deployment deployment) {
             throw refusal(
                     name + " has version " + installed.version() + " and the cluster has " + describe(monitors),
                     "install " + monitors.lastKey() + " there");
+        }
+    }
+
+    /**
+     * Checks that no running daemon is older than a release.
+     *
+     * @param what the subject of the message, such as "a new gateway"
+     */
+    void requireEverywhere(String release, String what) {
+        SortedMap<Version, List<String>> older =
+                RunningVersions.ofAll(deployment).headMap(Version.parse(release + "-0"));
+        if (!older.isEmpty()) {
+            throw refusal(
+                    what + " needs release " + release + ", and daemons run " + describe(older),
+                    "finish the upgrade first");
         }
     }
 

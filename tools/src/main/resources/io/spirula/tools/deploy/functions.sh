@@ -159,3 +159,13 @@ gateway_user() {
     echo ceph-rgw
   fi
 }
+
+# listens UNIT PATTERN: succeeds if a unit's process listens on an address that matches, in the form of /proc/net/tcp.
+listens() {
+  sockets=$(readlink "/proc/$(systemctl show --value --property MainPID "$1")"/fd/* 2> /dev/null)
+  # 0A is the state LISTEN, and the tenth column is the socket's inode.
+  cat /proc/net/tcp /proc/net/tcp6 2> /dev/null |
+    awk -v address="$2" '$2 ~ address && $4 == "0A" { print "socket:[" $10 "]" }' | grep -qxF "${sockets:-none}"
+}
+
+last_log_line() { journalctl --quiet --output cat --lines 1 "_SYSTEMD_UNIT=$1"; }

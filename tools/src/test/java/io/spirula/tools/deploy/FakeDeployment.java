@@ -34,6 +34,9 @@ final class FakeDeployment {
     /** The output of all other scripts. */
     String output = "";
 
+    /** The errors of scripts that fail, by the script and the address. */
+    final Map<Map.Entry<HostScript, String>, String> errors = new HashMap<>();
+
     Runnable afterInstallation = () -> {};
 
     /** Runs each time that a command waits for the cluster. */
@@ -85,7 +88,9 @@ final class FakeDeployment {
                 VersionRules.parse(version, "the package"),
                 VersionRules.parse(upgradesFrom, "the package"),
                 List.of(formats),
-                VersionRules.parse("0.1", "the package"));
+                VersionRules.parse("0.1", "the package"),
+                "amd64",
+                1024);
     }
 
     private JsonNode answer(String prefix, Map<String, Object> arguments) {
@@ -129,6 +134,15 @@ final class FakeDeployment {
         public ScriptResult run(String script) {
             if (lost.contains(address)) {
                 return new ScriptResult(ScriptResult.UNREACHABLE, "", "connection timed out");
+            }
+            for (HostScript known : HostScript.values()) {
+                String error = errors.get(Map.entry(known, address));
+                if (error != null && script.endsWith(known.with().substring("set -- ".length()))) {
+                    return new ScriptResult(1, "", error);
+                }
+            }
+            if (script.equals(HostScript.ADMIT_DOWNGRADE.with("1"))) {
+                changes.add("admit 1 at " + address);
             }
             if (script.equals(HostScript.PRINT_NAME.with())) {
                 return new ScriptResult(0, address.replace("10.0.0.", "h"), "");

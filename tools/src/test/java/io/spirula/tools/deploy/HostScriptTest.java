@@ -1,10 +1,15 @@
 package io.spirula.tools.deploy;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.support.Prerequisites;
 import io.spirula.it.support.Tier;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -118,12 +123,56 @@ class HostScriptTest {
         String install = HostScript.INSTALL_PACKAGE.with(file.toString());
         assertThat(local.run("dpkg() { echo corrupt; false; }\n" + install))
                 .isEqualTo(new Host.ScriptResult(1, "", "corrupt"));
+        assertThat(file).doesNotExist();
+        Files.createFile(file);
         String lockedOnce = """
             sleep() { waited=yes; }
             dpkg() { echo 'locked by another process'; [ -n "$waited" ] && [ -e "$3" ]; }
             """;
         assertThat(local.run(lockedOnce + install).code()).isZero();
         assertThat(file).doesNotExist();
+    }
+
+    @Test
+    void aPackageNeedsTheHostsArchitectureAndSpace() {
+        String host = "dpkg() { echo arm64; }; df() { echo Avail; echo ' 204800'; }\n";
+        assertThat(local.run(host + HostScript.CHECK_PACKAGE_FITS.with("arm64", "204800"))
+                        .code())
+                .isZero();
+        assertThat(local.run(host + HostScript.CHECK_PACKAGE_FITS.with("amd64", "1"))
+                        .problem())
+                .contains("is for amd64 and the host needs arm64");
+        assertThat(local.run(host + HostScript.CHECK_PACKAGE_FITS.with("arm64", "307200"))
+                        .problem())
+                .contains("needs 300 MiB, and /var/cache has 200 MiB free");
+    }
+
+    @Test
+    @Tag(Tier.CI)
+    void theLockOfDpkgIsNoticed() throws IOException {
+        Prerequisites.installed("dpkg");
+        String probe = "export DPKG_ADMINDIR=" + directory + "\n" + HostScript.PROBE_DPKG.with();
+        assertThat(local.run(probe).problem()).isNull();
+        try (FileChannel file = FileChannel.open(directory.resolve("lock-frontend"), CREATE, WRITE)) {
+            file.lock();
+            assertThat(local.run(probe).problem()).contains("locked");
+        }
+    }
+
+    @Test
+    void anEnabledGatewayMustListen() throws IOException {
+        String probe = "systemctl() { echo $pid; }; journalctl() { echo unknown option; }; sleep() { pid=$later; }\n"
+                + HostScript.PROBE_ENABLED_GATEWAYS.with().replace("/etc/systemd/system", directory.toString());
+        assertThat(local.run(probe).problem()).isNull();
+
+        Path wants = Files.createDirectory(directory.resolve("ceph-radosgw.target.wants"));
+        Files.createSymbolicLink(wants.resolve("ceph-radosgw@rgw.h1.service"), Path.of("ceph-radosgw@.service"));
+        try (var _ = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String listening = "pid=" + ProcessHandle.current().pid();
+            assertThat(local.run(listening + " later=$pid\n" + probe).problem()).isNull();
+            assertThat(local.run(listening + " later=$$\n" + probe).problem())
+                    .endsWith("ceph-radosgw@rgw.h1.service, whose log ends with: unknown option");
+        }
     }
 
     @Test

@@ -3,8 +3,10 @@ package io.spirula.tools.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.spirula.common.control.HostMaintenance;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class RollingUpgradeTest {
@@ -149,6 +151,92 @@ class RollingUpgradeTest {
                 .hasMessageContaining("h3 does not answer")
                 .hasMessageContaining("spirula remove-host h3");
         assertThat(fake.changes).isEmpty();
+    }
+
+    @Test
+    void aHostThatCannotInstallThePackageStopsTheUpgradeBeforeAnyChange() {
+        fake.errors.put(Map.entry(HostScript.CHECK_PACKAGE_FITS, "10.0.0.3"), "no space");
+        Map<String, String> keys = Map.copyOf(fake.keys);
+        assertThatThrownBy(() -> upgrade(NEW)).hasMessageContainingAll("h3 can't install version 2", "no space");
+        assertThat(fake.changes).isEmpty();
+        assertThat(fake.keys).isEqualTo(keys);
+
+        fake.installations.put("10.0.0.3", "2 installed 1");
+        upgrade(NEW);
+        assertThat(steps()).hasSize(2);
+    }
+
+    @Test
+    void aHostInMaintenanceIsNamed() {
+        fake.keys.put(HostMaintenance.KEYS + "h3", "{}");
+        assertThatThrownBy(() -> upgrade(NEW)).hasMessageContaining("spirula maintenance exit h3");
+        assertThat(fake.changes).isEmpty();
+    }
+
+    @Test
+    void theHealthIsCheckedAfterTheWaitForDpkg() {
+        fake.errors.put(Map.entry(HostScript.PROBE_DPKG, "10.0.0.1"), "locked");
+        fake.atPause = () -> {
+            fake.errors.clear();
+            fake.answers.put("status", FakeDeployment.DEGRADED);
+        };
+        assertThatThrownBy(() -> upgrade(NEW)).hasMessageContaining("healthy before h1");
+        assertThat(fake.changes).isEmpty();
+    }
+
+    @Test
+    void aGatewayThatDoesNotReturnStopsTheUpgradeAlsoInTheNextRun() {
+        fake.answers.put("osd dump", "{\"osds\": [{\"osd\": 0, \"up\": 1, \"in\": 1}]}");
+        fake.errors.put(Map.entry(HostScript.PROBE_ENABLED_GATEWAYS, "10.0.0.1"), "unknown option");
+        fake.afterInstallation = () -> fake.installations.put("10.0.0.1", "2 installed 1");
+        for (int run = 0; run < 2; run++) {
+            assertThatThrownBy(() -> upgrade(NEW)).hasMessageContaining("gateways of h1 serve: unknown option");
+        }
+        assertThat(steps()).containsExactly("install on 10.0.0.1");
+
+        fake.errors.clear();
+        upgrade(NEW);
+        assertThat(steps()).isEqualTo(ALL);
+    }
+
+    @Test
+    void aSecondUpgradeEndsTheFirstOneWhichLeavesItTheRecordAndTheFlag() {
+        fake.afterInstallation = fake.deployment::takeOverUpgrade;
+        assertThatThrownBy(() -> upgrade(NEW)).hasMessageContaining("another 'spirula upgrade'");
+        assertThat(fake.changes).containsExactly("osd set-group", "install on 10.0.0.1");
+        assertThat(fake.deployment.unfinished()).containsExactly(Map.entry("h1", "noout"));
+    }
+
+    @Test
+    void anUpgradeThatIsTakenOverWhileItWaitsStopsNoHost() {
+        fake.answers.put("status", FakeDeployment.DEGRADED);
+        fake.atPause = () -> {
+            fake.deployment.takeOverUpgrade();
+            fake.answers.put("status", FakeDeployment.HEALTHY);
+        };
+        assertThatThrownBy(() -> upgrade(NEW)).hasMessageContaining("another 'spirula upgrade'");
+        assertThat(fake.changes).isEmpty();
+        assertThat(fake.deployment.unfinished()).isEmpty();
+    }
+
+    @Test
+    void theInstallationOfAnEarlierCommandEndsBeforeItsHostIsJudged() {
+        fake.installations.put("10.0.0.1", "2 installed 1");
+        fake.deployment.begin("h2", "");
+        fake.errors.put(Map.entry(HostScript.PROBE_DPKG, "10.0.0.2"), "locked");
+        fake.atPause = () -> {
+            fake.errors.clear();
+            fake.installations.put("10.0.0.2", "2 installed 1");
+        };
+        upgrade(OLD);
+        assertThat(steps()).containsExactly("install on 10.0.0.2", "install on 10.0.0.1");
+    }
+
+    @Test
+    void allHostsLearnOfADowngradeBeforeTheFirstOneLosesTheNewerProgram() {
+        List.of(1, 2, 3).forEach(host -> fake.installations.put("10.0.0." + host, "2 installed 1"));
+        upgrade(OLD);
+        assertThat(fake.changes).startsWith("admit 1 at 10.0.0.1", "admit 1 at 10.0.0.2", "admit 1 at 10.0.0.3");
     }
 
     @Test

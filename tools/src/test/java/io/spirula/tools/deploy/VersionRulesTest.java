@@ -237,6 +237,22 @@ class VersionRulesTest {
         upgrade("0.1.0", "0.1.0");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "rgw_crypt_s3_kms_backend, vault, testing",
+        "rgw_crypt_vault_addr, https://vault.example, ''",
+        "rgw_crypt_encrypt_all, AES256, none"
+    })
+    void anEncryptionThatTheFirstReleaseLacksBlocksTheWayBack(String name, String value, String harmless) {
+        install("0.2.0 0.1.0");
+        String dump = "[{\"section\": \"client.rgw\", \"name\": \"%s\", \"value\": \"%s\"}]";
+        fake.answers.put("config dump", dump.formatted(name, value));
+        assertRefused(() -> upgrade("0.1.0", "0.1.0"), "'ceph config rm client.rgw " + name + "'");
+
+        fake.answers.put("config dump", dump.formatted(name, harmless));
+        upgrade("0.1.0", "0.1.0");
+    }
+
     @Test
     void theFinalizationStoresTheLimitThatTheFirstReleaseReads() {
         fake.answers.put("osd pool ls", "[\"default.rgw.meta\"]");

@@ -15,14 +15,15 @@ refuse() {
 }
 
 check() {
-  # 'spirula upgrade' has checked the cluster. That of release 0.1 sets no variable, but it uses this path too.
-  [ "$1" != /var/cache/spirula-upgrade.deb ] || return 0
   # shellcheck disable=SC2016,SC2046 # dpkg-deb expands the fields, which are words.
   set -- $(dpkg-deb --show --showformat '${Package} ${Version} ${Spirula-Upgrades-From}' "$1" 2> /dev/null)
   [ "${1-}" = spirula ] || return 0
   version=$2
+  # 'spirula upgrade' writes this file when it has checked the cluster. That of release 0.1 lacks the checks.
+  [ "$(echo "$version" | tr '~' -)" != "$(cat /var/lib/spirula/admitted-downgrade 2> /dev/null)" ] || return 0
   if dpkg --compare-versions "$version" lt "$(echo "$installed" | cut -d. -f1,2)"; then
-    refuse "may be unable to read the data of version $installed" "go back with 'spirula upgrade', which checks that"
+    refuse "may be unable to read the data of version $installed" \
+      "go back with the 'spirula upgrade' of $installed, which checks that"
   elif dpkg --compare-versions "$version" gt "$installed" && dpkg --compare-versions "$installed" lt "${3-0}"; then
     refuse "can't work with version $installed" "upgrade to $3 first"
   fi

@@ -207,7 +207,8 @@ public final class Distribution {
         Files.write(
                 system.resolve("release"),
                 Files.readAllLines(control).stream()
-                        .filter(line -> line.matches("(Version|Spirula-(Downgrades-To|Gateway-Format)): .*"))
+                        .filter(line ->
+                                line.matches("(Version|Spirula-(Upgrades-From|Downgrades-To|Gateway-Format)): .*"))
                         .map(line -> line.replace("@VERSION@", version))
                         .toList());
         Files.delete(control);
