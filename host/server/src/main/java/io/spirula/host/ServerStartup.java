@@ -238,6 +238,10 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
         try (var admin = new ClusterAdmin(
                 ClusterAdmin.client(Membership.CLIENT, key, token.monHost()).connect())) {
             state = admin.state();
+            if (!state.map().fsid().equals(token.fsid())) { // The next start with this token would be refused.
+                throw new ConfigException("the join token is damaged, because it names another cluster than its"
+                        + " monitors': copy it again");
+            }
             options.secrets()
                     .requireSameAs(
                             admin.run("mon metadata"),

@@ -195,7 +195,8 @@ public final class Operation {
         }
         int osd = session == null ? target.primary() : session.osd;
         if (blocked) {
-            return what + "osd." + osd + " sent a backoff for placement group " + pg;
+            return what + "osd." + osd + " sent a backoff for placement group " + pg
+                    + ", which lacks OSDs or is recovering (see 'ceph health detail')";
         }
         return what + "no answer from osd." + osd + " (placement group " + pg + ", sent " + attempts
                 + (attempts == 1 ? " time)" : " times)");

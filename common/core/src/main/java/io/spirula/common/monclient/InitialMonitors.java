@@ -84,7 +84,13 @@ public final class InitialMonitors {
         String domain = split < 0 ? "" : "." + option.substring(split + 1);
         String query = "_" + service + "._tcp" + domain;
         List<MonInfo> found = new ArrayList<>();
-        for (DnsNameService.SrvRecord host : names.services(query)) {
+        List<DnsNameService.SrvRecord> records;
+        try {
+            records = names.services(query);
+        } catch (ConfigException e) {
+            throw new ConfigException(noMonitor(config, "the " + e.getMessage()), e);
+        }
+        for (DnsNameService.SrvRecord host : records) {
             for (InetAddress address : host.addresses()) {
                 EntityAddrs addrs = new EntityAddrs(MonHostParser.at(address, host.port(), EntityAddr.Kind.ANY));
                 found.add(MonInfo.of(host.target(), addrs)
@@ -93,14 +99,17 @@ public final class InitialMonitors {
             }
         }
         if (found.isEmpty()) {
-            throw new ConfigException("no monitor is known: there is no mon_host in "
-                    + config.file().source() + ", and the DNS has no SRV record " + query
-                    + ": set mon_host, or name a configuration file in CEPH_CONF"
-                    + config.warnings().stream()
-                            .limit(1)
-                            .map(line -> " (" + line + ")")
-                            .collect(Collectors.joining()));
+            throw new ConfigException(noMonitor(config, "the DNS has no SRV record " + query));
         }
         return found;
+    }
+
+    private static String noMonitor(Config config, String dnsResult) {
+        return "no monitor is known: there is no mon_host in " + config.file().source() + ", and " + dnsResult
+                + ": set mon_host, or name a configuration file in CEPH_CONF"
+                + config.warnings().stream()
+                        .limit(1)
+                        .map(line -> " (" + line + ")")
+                        .collect(Collectors.joining());
     }
 }

@@ -42,6 +42,7 @@ class InitialMonitorsTest {
                             new SrvRecord("a", ips("10.1.0.1"), 3300, 10, 60),
                             new SrvRecord("b", ips("10.1.0.2"), 6789, 20, 40));
                 case "_store._tcp.example.com" -> List.of(new SrvRecord("c", ips("10.1.0.3"), 7777, 0, 0));
+                case "_unreachable._tcp" -> throw new ConfigException("DNS lookup of " + name + " failed");
                 default -> List.of();
             };
         }
@@ -111,6 +112,8 @@ class InitialMonitorsTest {
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("no mon_host in test.conf")
                 .hasMessageContaining("_nothing._tcp");
+        assertThatThrownBy(() -> find("mon_dns_srv_name = unreachable"))
+                .hasMessageContainingAll("no mon_host in test.conf", "_unreachable._tcp failed", "CEPH_CONF");
         assertThatThrownBy(() -> find("mon_host = nobody")).hasMessageContaining("'nobody' has no address");
         assertThatThrownBy(() -> find("mon_host = ,")).hasMessageContaining("names no monitor");
     }

@@ -80,8 +80,10 @@ class ServerGuideTest {
         assertThat(temp.resolve("disk2")).isEmptyDirectory();
 
         String token = run(block("Growing", 0)).ok().out().strip();
-        assertThat(start("spirula server /mnt/other --port " + (port + 10) + " --join " + token))
-                .contains("Joined");
+        String join = "spirula server /mnt/other --port " + (port + 10) + " --join ";
+        String otherFsid = token.substring(0, 20) + (token.charAt(20) == 'A' ? 'B' : 'A') + token.substring(21);
+        assertThat(run(join + otherFsid).err()).hasLineCount(1).contains("the join token is damaged");
+        assertThat(start(join + token)).contains("Joined");
         S3Client other = new S3Client(URI.create("http://127.0.0.1:" + (port + 10)), s3.accessKey(), s3.secretKey());
         assertThat(other.get("bucket", "key")).isEqualTo(DATA);
 
