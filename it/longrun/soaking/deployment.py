@@ -72,6 +72,9 @@ class Deployment(LocalCluster):
             self.command("config set", who="global", name=name, value=str(value))
         self.disconnect()
         each(lambda host: host.run("systemctl", "restart", f"ceph-mon@{host.name}"), self.hosts)
+        self.connect()
+        until("all monitors are back", lambda: len(self.ask("status")["quorum"]) == len(self.hosts), PATIENCE)
+        self.disconnect()
 
     def configure_clients(self):
         os.makedirs(self.directory, exist_ok=True)
