@@ -4,9 +4,12 @@ import time
 from harness.checks import Failure
 
 
-def await_pg_num(cluster):
-    """Waits until each pool has its final number of PGs, because a merging PG cannot be told to scrub."""
-    progress, since = None, time.time()
+def await_pg_num(cluster, make_room=lambda: False):
+    """Waits until each pool has its final number of PGs, because a merging PG cannot be told to scrub.
+
+    `make_room` returns whether it has moved data away from an OSD that is too full for a backfill.
+    """
+    progress, moves, since = None, 0, time.time()
     while time.time() - since < 60:  # PGs merge one at a time, so only a standstill is a failure.
         pools = cluster.json("osd", "dump")["pools"]
         left = sum(abs(p["pg_num"] - p["pg_num_target"]) for p in pools)
@@ -14,6 +17,8 @@ def await_pg_num(cluster):
             return
         if (now := (left, [p["pg_placement_num"] for p in pools])) != progress:  # PGs move together before they merge.
             progress, since = now, time.time()
+        if moves < 10 and make_room():
+            moves, since = moves + 1, time.time()
         time.sleep(1)
     raise Failure(f"for 60 s, {left} PGs have been waiting for their split or merge")
 

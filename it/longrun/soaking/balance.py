@@ -37,7 +37,7 @@ def by_count(cluster):
 
 
 def by_bytes(cluster):
-    """Moves one PG on each uneven host of a clean cluster. Returns whether there was such a host."""
+    """Moves one PG on each uneven host of a cluster in which no data moves. Returns whether there was such a host."""
     uneven = [o for o in osds_by_host(cluster) if o[1]["utilization"] - o[0]["utilization"] > TOLERATED_POINTS]
     for target, source in uneven:
         osdmap, wanted = cluster.ask("osd dump"), (source["kb_used"] - target["kb_used"]) * 1024 / 2

@@ -84,8 +84,13 @@ class East(Deployment):
                 found.append(f"the PGs of {pool['pool_name']} are changing")
         return ", ".join(filter(None, found))
 
+    def make_room(self):
+        """Evens out the OSDs if nothing else can end a backfill's wait for space. Returns whether a PG has moved."""
+        unclean = [state for state in self.pg_states() if "clean" not in state]
+        return bool(unclean) and all("backfill_toofull" in state for state in unclean) and balance.by_bytes(self)
+
     def is_balanced(self):
-        return not (self.why_not_redundant() or balance.by_bytes(self))
+        return not (self.make_room() or self.why_not_redundant() or balance.by_bytes(self))
 
     def await_balance(self):
         until("the cluster is clean and evenly filled", self.is_balanced, PATIENCE, 3, self.why_not_redundant)

@@ -147,7 +147,7 @@ class Faults:
             now = self.cluster.ask("osd pool get", pool=pool, var="pg_num")["pg_num"]
             say(f"  {pool}: from {now} to {(number := least if now > least else 2 * least)} PGs")
             self.cluster.command("osd pool set", pool=pool, var="pg_num", val=str(number))
-        await_pg_num(self.cluster)
+        await_pg_num(self.cluster, self.cluster.make_room)
         return contextlib.nullcontext()
 
 
