@@ -1,9 +1,9 @@
 package io.spirula.rgw.iam;
 
-import io.spirula.rgw.admin.AdminError;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
+import io.spirula.rgw.message.S3Error;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -24,10 +24,10 @@ public final class SessionEpochs {
         return gateway.keyRing().excludesOldRelease().thenApply(excludes -> new SessionEpochs(gateway, excludes));
     }
 
-    /** Like {@link #of}, but fails with {@link AdminError#INVALID} during an upgrade. */
+    /** Like {@link #of}, but fails with {@link S3Error#INVALID_ARGUMENT} during an upgrade. */
     public static CompletableFuture<SessionEpochs> required(GatewayStorageLayer gateway) {
         return of(gateway).thenApply(epochs -> {
-            AdminError.INVALID.throwIf(
+            S3Error.INVALID_ARGUMENT.throwIf(
                     !epochs.areSupported,
                     "this needs 'radosgw-admin upgrade finalize' in all zones;"
                             + " until then, keep the user suspended, or delete the role");

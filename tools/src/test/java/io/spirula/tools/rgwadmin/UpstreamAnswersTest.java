@@ -598,7 +598,7 @@ class UpstreamAnswersTest {
                 "ownership set --object-owner=bucket-owner --bucket=photos")) {
             assertThat(run(command))
                     .contains("needs 'radosgw-admin upgrade finalize' in all zones")
-                    .endsWith("= 22\n")
+                    .endsWith(command.startsWith("ownership") ? "= 22\n" : "= 1\n")
                     .hasLineCount(2);
         }
         assertThat(run("ownership get")).contains("\"chosen\":false");
