@@ -77,9 +77,6 @@ public final class DashboardModule implements ManagerModule {
      */
     private String reported = "";
 
-    /** The URL of the running HTTP server, or an empty string. */
-    private String uri = "";
-
     public DashboardModule(
             ClusterView cluster,
             LocalMonitorClient monitor,
@@ -140,7 +137,7 @@ public final class DashboardModule implements ManagerModule {
         } else {
             reported = "";
         }
-        monitor.publishService(MODULE, uri);
+        monitor.publishService(MODULE, uri());
     }
 
     /** Starts the HTTP server. If that fails, the next tick retries, because the port may become free. */
@@ -159,8 +156,7 @@ public final class DashboardModule implements ManagerModule {
             server = started;
             applied = settings;
             certificateExpires = expires;
-            uri = uri(settings, started.address());
-            monitor.log(LogEntry.Level.INFO, "The management API serves " + uri);
+            monitor.log(LogEntry.Level.INFO, "The management API serves " + uri());
         } catch (IOException | IllegalArgumentException e) {
             failure = server == null
                     ? "The management API cannot serve " + settings.address() + " port " + settings.port()
@@ -226,15 +222,19 @@ public final class DashboardModule implements ManagerModule {
     }
 
     /**
-     * Returns the dashboard's URL. If the server is bound to the wildcard address, the URL has the manager's IP
-     * address.
+     * Returns the dashboard's URL, or an empty string without a server. If the server is bound to the wildcard address,
+     * the URL has the address from the manager map. Just after a failover, that is still the former manager's.
      */
-    private String uri(DashboardServerSettings settings, InetSocketAddress bound) {
+    private String uri() {
+        if (server == null || applied == null) {
+            return "";
+        }
+        InetSocketAddress bound = server.address();
         InetAddress ip = bound.getAddress();
         String host =
                 ip.isAnyLocalAddress() ? cluster.mgrMap().activeAddrs().front().host() : ip.getHostAddress();
         String hostPort = EntityAddr.msgr2(host, bound.getPort(), 0).hostPort();
-        return (settings.tls() ? "https://" : "http://") + hostPort + "/";
+        return (applied.tls() ? "https://" : "http://") + hostPort + "/";
     }
 
     /** Stops the HTTP server, because another manager is active, the module is disabled, or the process ends. */
@@ -250,6 +250,5 @@ public final class DashboardModule implements ManagerModule {
         server = null;
         applied = null;
         certificateExpires = null;
-        uri = "";
     }
 }

@@ -3,9 +3,11 @@ package io.spirula.mgr.daemon;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.ManualReactor;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.maps.mgr.MgrMap;
 import io.spirula.common.message.Message;
 import io.spirula.common.mgrlink.MgrToMonInterface;
 import io.spirula.common.mgrlink.MonToMgrInterface;
+import io.spirula.common.mgrlink.MonitorStateSnapshot;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.msgr.Dispatcher;
 import io.spirula.mgr.prometheus.PrometheusModule;
@@ -18,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link TestMonitor} that hosts the real manager, on the same thread and with the same simulated time. */
@@ -71,6 +74,27 @@ public final class TestManager extends TestMonitor {
     public void toManager(Connection from, Message message) {
         manager().dispatch(from, message);
         reactor.settle();
+    }
+
+    /** Gives the manager a role and a manager map that the monitor does not have, until the monitor's next commit. */
+    public void showManagerMap(MonitorStateSnapshot.ManagerRole role, Consumer<MgrMap.Builder> change) {
+        MonitorStateSnapshot s = mgr().store().cluster().state();
+        mgr().update(new MonitorStateSnapshot(
+                role,
+                s.term(),
+                s.quorum(),
+                s.leader(),
+                s.monMap(),
+                s.osdMap(),
+                s.fsMap(),
+                s.mgrMap().with(s.mgrMap().epoch() + 1, change),
+                s.metadata(),
+                s.health(),
+                s.store(),
+                s.options(),
+                s.keys(),
+                s.serviceSecrets(),
+                s.monitorConfigs()));
     }
 
     /** Holds the manager's tasks back until {@link #resumeManager}, as a slow module would. */

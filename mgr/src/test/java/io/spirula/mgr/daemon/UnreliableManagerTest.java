@@ -92,28 +92,10 @@ class UnreliableManagerTest {
 
     @Test
     void aManagerDropsItsStatisticsWhenItLearnsThatAnotherWasActiveMeanwhile() {
-        MonitorStateSnapshot s = mon.mgr().store().cluster().state();
-        var ofOtherLeader = s.mgrMap().with(s.mgrMap().epoch() + 1, b -> {
+        mon.showManagerMap(MonitorStateSnapshot.ManagerRole.PAUSED, b -> {
             b.activeAddrs = EntityAddrs.of(EntityAddr.msgr2("127.0.0.2", 6800, 1));
-            b.activeChange = s.mgrMap().activeChange().plusSeconds(60);
+            b.activeChange = b.activeChange.plusSeconds(60);
         });
-        mon.mgr()
-                .update(new MonitorStateSnapshot(
-                        MonitorStateSnapshot.ManagerRole.PAUSED,
-                        s.term(),
-                        s.quorum(),
-                        s.leader(),
-                        s.monMap(),
-                        s.osdMap(),
-                        s.fsMap(),
-                        ofOtherLeader,
-                        s.metadata(),
-                        s.health(),
-                        s.store(),
-                        s.options(),
-                        s.keys(),
-                        s.serviceSecrets(),
-                        s.monitorConfigs()));
 
         assertThat(run(PURGE).text()).contains("1 pgs have unknown state");
     }

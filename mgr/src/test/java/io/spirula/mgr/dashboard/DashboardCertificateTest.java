@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.admin.http.ServerCertificate;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.mgrlink.MonitorStateSnapshot;
+import io.spirula.common.types.EntityAddr;
+import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.Errno;
 import io.spirula.it.support.Tier;
 import io.spirula.mgr.daemon.TestManager;
@@ -15,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests how an operator replaces the certificate of the management API. */
+/** Tests how an operator replaces the certificate of the management API, and which URL the API publishes. */
 @Tag(Tier.CI)
 class DashboardCertificateTest {
     private static final Duration TICK = Duration.ofSeconds(6);
@@ -125,5 +128,22 @@ class DashboardCertificateTest {
         mon.managerConfig().set("mgr/dashboard/ssl_server_port", "0");
         run("{'prefix':'mgr fail'}");
         assertThat(servicesAfterATick()).contains("https://");
+    }
+
+    @Test
+    void theUrlIsCorrectedIfTheMapStillNamedTheFormerManagerAtTheStart() {
+        // This delays the manager's ticks against the monitor's, which would replace the outdated map first.
+        mon.stallManager();
+        mon.pass(Duration.ofMillis(7_500));
+        mon.resumeManager();
+        mon.pass(Duration.ofMillis(4_900));
+        enable();
+        configure("server_addr", "0.0.0.0");
+        EntityAddrs former = EntityAddrs.of(EntityAddr.msgr2("127.0.0.99", 6800, 1));
+        mon.showManagerMap(MonitorStateSnapshot.ManagerRole.ACTIVE, b -> b.activeAddrs = former);
+
+        mon.pass(TICK);
+        assertThat(log()).contains("API serves https://127.0.0.99:");
+        assertThat(servicesAfterATick()).contains("https://").doesNotContain("127.0.0.99");
     }
 }
