@@ -73,12 +73,12 @@ final class HostLab implements AutoCloseable {
     }
 
     /**
-     * Returns the path of an sparse loop device, with the size that an OSD in a directory has. It lasts until the lab
-     * is closed.
+     * Returns the path of a sparse loop device, which lasts until the lab is closed. Like an OSD in a directory, it is
+     * as large as the free space: with very unequal weights, CRUSH would leave some PGs without a third host.
      */
     String disk() {
         String script =
-                "truncate -s $(df -B1 --output=size \"${0%/*}\" | tail -n 1) \"$0\" && losetup --find --show \"$0\" && rm \"$0\"";
+                "truncate -s $(df -B1 --output=avail \"${0%/*}\" | tail -n 1) \"$0\" && losetup --find --show \"$0\" && rm \"$0\"";
         disks.add(shell.run("sh", "-c", script, directory + "/disk").ok().out().strip());
         return disks.getLast();
     }
