@@ -8,9 +8,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The newest entries of the cluster log, for {@code ceph log last}. The audit channel and its debug entries have limits
- * of their own, so that programs that poll the monitors push out neither warnings nor the records of changes. Ceph:
- * LogSummary, which has a tail for each channel.
+ * The newest entries of the cluster log, for {@code ceph log last}. The audit channel and the debug entries have limits
+ * of their own, so that scrubs, new maps and programs that poll the monitors push out neither warnings nor the records
+ * of changes. Ceph: LogSummary, which has a tail for each channel.
  */
 final class LogTail {
     /** The number of entries kept of the cluster's channels. Ceph: mon_log_max. */
@@ -20,6 +20,7 @@ final class LogTail {
 
     private final TreeMap<Long, LogEntry> byArrival = new TreeMap<>();
     private final Part cluster = new Part(MAX_ENTRIES);
+    private final Part clusterDebug = new Part(MAX_ENTRIES / 10);
     private final Part audit = new Part(MAX_ENTRIES);
     private final Part auditedReads = new Part(MAX_ENTRIES / 10);
     private long arrivals;
@@ -53,10 +54,11 @@ final class LogTail {
     }
 
     private Part partOf(LogEntry entry) {
-        if (!entry.channel().equals(LogEntry.AUDIT)) {
-            return cluster;
+        boolean isDebug = entry.level() == LogEntry.Level.DEBUG;
+        if (entry.channel().equals(LogEntry.AUDIT)) {
+            return isDebug ? auditedReads : audit;
         }
-        return entry.level() == LogEntry.Level.DEBUG ? auditedReads : audit;
+        return isDebug ? clusterDebug : cluster;
     }
 
     Stream<LogEntry> newestFirst() {

@@ -137,6 +137,22 @@ class CommandRightsTest extends CommandRightsFixture<TestMonitor> {
     }
 
     @Test
+    void theLogKeepsFewDebugEntriesAndThosePushNoWarningsOut() {
+        var log = mon.daemon.log();
+        log.log(LogEntry.Level.WARN, "a warning");
+        for (int second = 0; second < 120; second++) {
+            for (int i = 0; i < 100; i++) {
+                log.log(LogEntry.Level.DEBUG, "a scrub starts");
+            }
+            mon.pass(Duration.ofSeconds(1));
+        }
+        assertThat(log.last(20_000, 0, "*", MonCaps.ALL))
+                .hasSizeBetween(1000, 1100)
+                .extracting(LogEntry::text)
+                .containsSubsequence("a warning", "a scrub starts");
+    }
+
+    @Test
     void theAuditLogShortensALongCommandAndKeepsEachArgument() {
         atMonitor(
                 "",
