@@ -303,6 +303,7 @@ final class TransactionDataChanges {
             ExtentMapShard shard = one.getValue().shard;
             if (shard.isEmpty()) {
                 batch.delete(ColumnFamily.EXTENTS, key);
+                store.reader().shards.evict(one.getKey());
                 continue;
             }
             if (one.getValue().patched == 0) {

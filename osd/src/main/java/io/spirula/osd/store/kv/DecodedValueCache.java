@@ -57,6 +57,11 @@ public final class DecodedValueCache<K, V> {
         }
     }
 
+    /** Evicts a value that will not be read again, so that it does not displace others. A dirty one stays pinned. */
+    public void evict(K key) {
+        stored.remove(key);
+    }
+
     /** Evicts all clean values. Dirty ones stay pinned. */
     public void forget() {
         stored.clear();

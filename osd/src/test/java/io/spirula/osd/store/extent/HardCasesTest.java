@@ -55,7 +55,8 @@ class HardCasesTest {
     private static final ObjectId CLONE = FOO.withSnap(1);
 
     private final TestReactor reactor = new TestReactor();
-    private final SimulatedDevices devices = new SimulatedDevices(new Random(1), DEVICE, true, OPTIONS, () -> false);
+    private final SimulatedDevices devices = new SimulatedDevices(new Random(1), DEVICE, true, OPTIONS, this::isCold);
+    private int databaseReads;
     private int tasks;
     private SimulatedWorkers workers = new SimulatedWorkers(reactor, this::startTask);
     private ExtentStore store = open();
@@ -70,6 +71,11 @@ class HardCasesTest {
         List<String> problems = new ArrayList<>();
         StoreFsck.run(devices, problems::add);
         assertThat(problems).isEmpty();
+    }
+
+    private boolean isCold() {
+        databaseReads++;
+        return false;
     }
 
     private Duration startTask() {
@@ -389,6 +395,27 @@ class HardCasesTest {
         fail(recreation());
 
         assertThat(store.exists(PG, BAR)).isTrue();
+    }
+
+    @Test
+    void theExtentMapsOfDeletedDataDisplaceNoOthersFromTheCache() {
+        long shardBytes = ExtentMapShard.BLOCKS * BLOCK;
+        long size = 2 * OPTIONS.shardCacheBytes() / ExtentMapShard.EMPTY.weight() * shardBytes;
+        commit(new ObjectChange.Write(FOO, shardBytes, pattern(1, BLOCK)));
+        for (long at = 0; at < size; at += shardBytes) {
+            commit(new ObjectChange.Write(BAR, at, pattern(2, BLOCK)));
+        }
+        crash();
+        databaseReads = 0;
+        Bytes data = read(FOO);
+        assertThat(databaseReads).isPositive();
+
+        for (long at = size - shardBytes; at > 0; at -= shardBytes) {
+            commit(new ObjectChange.Truncate(BAR, at));
+        }
+        databaseReads = 0;
+        assertThat(read(FOO)).isEqualTo(data);
+        assertThat(databaseReads).isZero();
     }
 
     @Test
