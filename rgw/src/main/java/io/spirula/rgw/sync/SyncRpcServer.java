@@ -9,7 +9,6 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.env.Futures;
 import io.spirula.common.http.message.Response;
-import io.spirula.common.store.LruMap;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.ByteAccumulator;
 import io.spirula.common.stream.FutureFailures;
@@ -31,12 +30,10 @@ import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.ZoneConfigStore;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -56,7 +53,6 @@ final class SyncRpcServer {
     private static final long MAX_MEMORY = 2L * ZoneTransport.MAX_BYTES;
 
     private static final int PARALLEL = 128;
-    private static final int REMEMBERED_CALLS = 50_000;
 
     private static final String MISDIRECTED =
             "this endpoint leads to another zone; correct it with 'radosgw-admin zone modify --endpoints'";
@@ -72,7 +68,7 @@ final class SyncRpcServer {
     private final RealmView zones;
     private final MetadataSync metadata;
     private final Map<String, BiFunction<CallingZone, Decoder, CompletableFuture<Bytes>>> handlers = new HashMap<>();
-    private final Set<String> accepted = Collections.newSetFromMap(new LruMap<>(REMEMBERED_CALLS));
+    private final ReplayCache accepted = new ReplayCache(MAX_SKEW);
     private long memory;
 
     SyncRpcServer(RealmView zones, MetadataSync metadata) {
@@ -158,14 +154,12 @@ final class SyncRpcServer {
                                         403,
                                         "no system user there has this key; see 'radosgw-admin user info' there. A zone gets another key with 'zone modify --access-key --secret'"));
                     }
-                    if (Math.abs(envelope.timeMs() - zones.nowMs()) > MAX_SKEW.toMillis()) {
+                    long nowMs = zones.nowMs();
+                    if (Math.abs(envelope.timeMs() - nowMs) > MAX_SKEW.toMillis()) {
                         return completedFuture(sealed(
-                                ZoneRpcClient.SKEWED,
-                                envelope,
-                                key.secretKey(),
-                                Bytes.of(Long.toString(zones.nowMs()))));
+                                ZoneRpcClient.SKEWED, envelope, key.secretKey(), Bytes.of(Long.toString(nowMs))));
                     }
-                    if (!accepted.add(envelope.salt() + envelope.timeMs())) {
+                    if (!accepted.add(envelope, nowMs)) {
                         return completedFuture(text(403, REPLAY));
                     }
                     return memory + envelope.length() > MAX_MEMORY
