@@ -71,8 +71,11 @@ class DatabaseRepairTest {
     private static final int OBJECTS = 120;
     private static final List<Integer> ALL = IntStream.range(0, OBJECTS).boxed().toList();
 
-    /** A policy that compression leaves as it is, so that its two copies can be found in an SST file. */
-    private static final String POLICY = "ZQXJKWVYPG";
+    /** A text that compression leaves as it is, so that the two copies of the policy can be found in an SST file. */
+    private static final String MARK = "ZQXJKWVYPG";
+
+    /** The outer characters may become part of a match, because the bytes next to them also precede times and ids. */
+    private static final String POLICY = "BFHM" + MARK + "NRTC";
 
     @TempDir
     static Path original;
@@ -614,7 +617,7 @@ class DatabaseRepairTest {
     @ValueSource(booleans = {true, false})
     void theBucketsPolicySurvivesTheLossOfOneCopy(boolean first) throws IOException {
         Path file = newest(".sst");
-        spoil(file, first ? text(file).indexOf(POLICY) : text(file).lastIndexOf(POLICY));
+        spoil(file, first ? text(file).indexOf(MARK) : text(file).lastIndexOf(MARK));
         try (Gateway gateway = Gateway.open(directory)) {
             assertThat(gateway.bucket().document("policy")).isEqualTo(POLICY);
             assertThat(gateway.lost()).hasSizeLessThan(20);
@@ -627,9 +630,9 @@ class DatabaseRepairTest {
     void withoutBothCopiesOfAPolicyNeitherTheOldOneNorNoneApplies() throws IOException {
         Path file = newest(".sst");
         String content = text(file);
-        assertThat(content.indexOf(POLICY)).isLessThan(content.lastIndexOf(POLICY));
-        spoil(file, content.indexOf(POLICY));
-        spoil(file, content.lastIndexOf(POLICY));
+        assertThat(content.indexOf(MARK)).isLessThan(content.lastIndexOf(MARK));
+        spoil(file, content.indexOf(MARK));
+        spoil(file, content.lastIndexOf(MARK));
         try (FileStore store = FileStore.open(directory, REACTOR, false)) {
             var buckets = store.table(GatewayStorageLayer.ROOT);
             assertThatThrownBy(() ->
@@ -697,7 +700,7 @@ class DatabaseRepairTest {
     @ValueSource(booleans = {true, false})
     void aStartCorrectsOnlyTheBitThatPreventsIt(boolean isInIndex) throws IOException {
         Path file = newest(".sst");
-        flip(file, 8 * (isInIndex ? Files.size(file) - 1300 : text(file).lastIndexOf(POLICY)));
+        flip(file, 8 * (isInIndex ? Files.size(file) - 1300 : text(file).lastIndexOf(MARK)));
         flip(newest(".blob"), 8 * 9000);
         DamageLog log = new DamageLog(directory, REACTOR.clock());
         try (MetadataDatabase db = MetadataDatabase.open(directory, false, log)) {
