@@ -119,37 +119,26 @@ class CommandRightsTest extends CommandRightsFixture<TestMonitor> {
         assertThat(auditLog()).contains(NAME.toString()).doesNotContain("marker");
     }
 
-    @Test
-    void pollingPushesNeitherWarningsNorChangesOutOfTheLog() {
+    @ParameterizedTest
+    @ValueSource(strings = {LogEntry.AUDIT, LogEntry.CLUSTER})
+    void debugEntriesPushNeitherWarningsNorChangesOutOfTheLog(String channel) {
         var log = mon.daemon.log();
         log.log(LogEntry.Level.WARN, "a warning");
         log.audit(LogEntry.Level.INFO, "a change");
         for (int second = 0; second < 120; second++) {
             for (int i = 0; i < 100; i++) {
-                log.audit(LogEntry.Level.DEBUG, "a read");
-            }
-            mon.pass(Duration.ofSeconds(1));
-        }
-        assertThat(log.last(20_000, 0, "*", MonCaps.ALL))
-                .hasSizeLessThan(1100)
-                .extracting(LogEntry::text)
-                .containsSubsequence("a warning", "a change", "a read");
-    }
-
-    @Test
-    void theLogKeepsFewDebugEntriesAndThosePushNoWarningsOut() {
-        var log = mon.daemon.log();
-        log.log(LogEntry.Level.WARN, "a warning");
-        for (int second = 0; second < 120; second++) {
-            for (int i = 0; i < 100; i++) {
-                log.log(LogEntry.Level.DEBUG, "a scrub starts");
+                if (channel.equals(LogEntry.AUDIT)) {
+                    log.audit(LogEntry.Level.DEBUG, "a detail");
+                } else {
+                    log.log(LogEntry.Level.DEBUG, "a detail");
+                }
             }
             mon.pass(Duration.ofSeconds(1));
         }
         assertThat(log.last(20_000, 0, "*", MonCaps.ALL))
                 .hasSizeBetween(1000, 1100)
                 .extracting(LogEntry::text)
-                .containsSubsequence("a warning", "a scrub starts");
+                .containsSubsequence("a warning", "a change", "a detail");
     }
 
     @Test
