@@ -12,6 +12,7 @@ import io.spirula.librados.RadosEnvironment;
 import io.spirula.librados.Watch;
 import io.spirula.testing.InProcessCluster;
 import io.spirula.testing.SpirulaCluster;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -39,7 +40,7 @@ class SharedReactorTest {
             io.writeFull(Bytes.of("object"), Bytes.EMPTY);
             try (Watch watch = io.watch("object", notification -> handled.complete(reactor.isCurrent()))) {
                 assertThat(io.notify(Bytes.of("object"), Bytes.EMPTY).replies()).hasSize(1);
-                assertThat(watch.check()).isPositive();
+                assertThat(watch.check()).isBetween(Duration.ZERO, Duration.ofMinutes(1));
             }
             assertThat(await(handled)).isTrue();
             CompletableFuture<byte[]> blocking = new CompletableFuture<>();
