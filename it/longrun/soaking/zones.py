@@ -67,6 +67,7 @@ class Zones(Realm):
             for gateway in waiting:
                 gateway.hosts_answer_since = time.monotonic()
             for gateway in gateways:
+                gateway.s3.close()  # A request must not race with the gateway's idle timeout, after 65 s.
                 gateway.undisturbed_since = time.monotonic()
 
     def describe_timeouts(self):
