@@ -7,6 +7,7 @@ import io.spirula.common.encoding.ScatteredBytes;
 import io.spirula.osd.store.StoreException;
 import java.io.IOException;
 import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,6 +49,13 @@ public final class BlockIo {
 
     private final Queue<ByteBuffer> small = new ConcurrentLinkedQueue<>();
     private final Queue<ByteBuffer> large = new ConcurrentLinkedQueue<>();
+
+    /**
+     * The large buffers that {@link #tick} has left to the garbage collector, which may not come for minutes. They are
+     * used again until then, because new ones after each pause would pile up.
+     */
+    private final Queue<WeakReference<ByteBuffer>> uncollected = new ConcurrentLinkedQueue<>();
+
     private final DataBufferPool pool;
     private final Semaphore readable;
     private final AtomicInteger idleTicks = new AtomicInteger();
@@ -97,16 +105,25 @@ public final class BlockIo {
     /** Leaves the large buffers of an idle store to the garbage collector. Called periodically. */
     public void tick() {
         if (idleTicks.incrementAndGet() > IDLE_TICKS) {
-            large.clear();
+            for (ByteBuffer buffer = large.poll(); buffer != null; buffer = large.poll()) {
+                uncollected.add(new WeakReference<>(buffer));
+            }
         }
     }
 
     private ByteBuffer fromPool(long bytes) {
-        if (bytes > SMALL_BUFFER) {
-            idleTicks.set(0);
+        boolean isSmall = bytes <= SMALL_BUFFER;
+        ByteBuffer buffer = isSmall ? small.poll() : pollLarge();
+        return buffer != null ? buffer.clear() : BlockFile.buffer(isSmall ? SMALL_BUFFER : LARGE_BUFFER);
+    }
+
+    private @Nullable ByteBuffer pollLarge() {
+        idleTicks.set(0);
+        ByteBuffer buffer = large.poll();
+        for (WeakReference<ByteBuffer> left; buffer == null && (left = uncollected.poll()) != null; ) {
+            buffer = left.get();
         }
-        ByteBuffer buffer = (bytes <= SMALL_BUFFER ? small : large).poll();
-        return buffer != null ? buffer.clear() : BlockFile.buffer(bytes <= SMALL_BUFFER ? SMALL_BUFFER : LARGE_BUFFER);
+        return buffer;
     }
 
     private void toPool(ByteBuffer buffer) {
