@@ -7,10 +7,12 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.unix.Errors.NativeIoException;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.msgr.Transport;
 import io.spirula.common.types.EntityAddr;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
@@ -289,12 +291,13 @@ final class NettyLink extends ChannelInboundHandlerAdapter
 
     /**
      * Returns whether an exception means that the connection ended. Netty throws a NotYetConnectedException, which is
-     * not an IOException, if a socket is reset before it is connected.
+     * not an IOException, if a socket is reset before it is connected. It also wraps the errors of epoll.
      */
     private static boolean isNetworkError(Throwable cause) {
         return cause instanceof IOException
                 || cause instanceof NotYetConnectedException
-                || cause instanceof ChannelException;
+                || cause instanceof ChannelException
+                || (cause instanceof UncheckedIOException && cause.getCause() instanceof NativeIoException);
     }
 
     private void release() {

@@ -76,7 +76,8 @@ public final class NettyReactor implements Reactor, AutoCloseable {
         this.epoll = epoll;
         this.onFailure = onFailure;
         IoHandlerFactory handlers = epoll
-                ? EpollIoHandler.newFactory(SOCKETS_PER_ITERATION, DefaultSelectStrategyFactory.INSTANCE)
+                ? GuardedEpollHandler.around(
+                        EpollIoHandler.newFactory(SOCKETS_PER_ITERATION, DefaultSelectStrategyFactory.INSTANCE))
                 : NioIoHandler.newFactory();
         ThreadFactory named = new DefaultThreadFactory(name, true);
         ThreadFactory remembered = task -> thread = named.newThread(() -> {

@@ -1,6 +1,7 @@
 package io.spirula.common.msgr.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -15,11 +16,13 @@ import io.netty.channel.local.LocalAddress;
 import io.netty.channel.local.LocalChannel;
 import io.netty.channel.local.LocalIoHandler;
 import io.netty.channel.local.LocalServerChannel;
+import io.netty.channel.unix.Errors;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.encoding.ScatteredBytes;
 import io.spirula.common.msgr.Transport;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.NotYetConnectedException;
 import java.util.ArrayList;
@@ -76,6 +79,13 @@ class NettyLinkTest {
     @MethodSource("ofTheNetwork")
     void whatTheNetworkDoesEndsTheLinkAlone(Throwable failure) {
         meet(failure);
+        assertThat(mistakes).isEmpty();
+    }
+
+    @Test
+    void anErrorOfEpollEndsTheLinkAlone() {
+        assumeTrue(reactor.usesEpoll());
+        meet(new UncheckedIOException(new Errors.NativeIoException("epoll_ctl", Errors.ERRNO_ENOENT_NEGATIVE)));
         assertThat(mistakes).isEmpty();
     }
 
