@@ -14,6 +14,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** Connects a handler of the gateway to the HTTP server, and gives the server's faults their S3 errors. */
 public record S3HttpService(HttpHandler handler) implements HttpService {
+    private static final String REQUEST_ID = "x-amz-request-id";
+
     @Override
     public CompletableFuture<Response> serve(IncomingRequest incoming) {
         try {
@@ -40,6 +42,18 @@ public record S3HttpService(HttpHandler handler) implements HttpService {
     @Override
     public Response refusal(HttpFault fault) {
         return ErrorDocument.of(bodyFailure(fault), "");
+    }
+
+    @Override
+    public Response insteadOfUnreadable(Response failed) {
+        Response error = ErrorDocument.of(
+                S3Error.SERVICE_UNAVAILABLE.exception(), failed.headers().get(REQUEST_ID, ""));
+        failed.headers().forEach((name, value) -> {
+            if (name.equals(REQUEST_ID) || name.equals("vary") || name.startsWith("access-control-")) {
+                error.headers().add(name, value);
+            }
+        });
+        return error;
     }
 
     @Override

@@ -404,7 +404,7 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
                             && HttpUtil.isKeepAlive(request)
                             && mayRead(source, request)
                             && out.canDelimit(sent);
-                    return out.send(sent, keep).thenApply(x -> keep);
+                    return send(out, request, sent, keep).thenApply(x -> keep);
                 });
         Futures.whenDone(answered, (keep, failure) -> {
             endUpload.run();
@@ -417,6 +417,17 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
                 LOG.warn("{} broke off: {}", describe(request), cause.getMessage());
             }
             exceptionCaught(context, cause);
+        });
+    }
+
+    /** Sends a response, or an error if its body fails before the first byte. */
+    private CompletableFuture<Void> send(ResponseWriter out, HttpRequest request, Response response, boolean keep) {
+        return out.send(response, keep).exceptionallyCompose(failure -> {
+            if (!out.isHeadUnsent()) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            LOG.warn("{} failed: {}", describe(request), Futures.cause(failure).getMessage());
+            return out.send(service.insteadOfUnreadable(response), keep);
         });
     }
 

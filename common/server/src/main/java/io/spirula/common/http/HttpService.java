@@ -11,6 +11,11 @@ public interface HttpService {
     /** Returns the response to a request that the server does not pass on. */
     Response refusal(HttpFault fault);
 
+    /** Returns the error that a client gets instead of a response whose body has failed before its first byte. */
+    default Response insteadOfUnreadable(Response failed) {
+        return Response.of(500);
+    }
+
     /** Returns the exception with which the reads of a request's body fail. */
     RuntimeException bodyFailure(HttpFault fault);
 

@@ -26,6 +26,7 @@ import java.nio.channels.ClosedChannelException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Sends one HTTP response with backpressure: reads at most one body buffer ahead of the socket. */
 final class ResponseWriter {
@@ -47,6 +48,9 @@ final class ResponseWriter {
     /** The bytes of the last body buffer that have not been written to the socket yet. They are retained. */
     private Bytes rest = Bytes.EMPTY;
 
+    /** The status line and the headers while they wait for the first bytes of the body. */
+    private @Nullable HttpResponse unsentHead;
+
     ResponseWriter(ChannelHandlerContext context, HttpRequest request, boolean secure) {
         this.secure = secure;
         this.context = context;
@@ -65,13 +69,29 @@ final class ResponseWriter {
         return !lastWrite.isDone();
     }
 
+    /** Returns whether the body has yielded nothing yet. If it fails then, another response can take its place. */
+    boolean isHeadUnsent() {
+        return unsentHead != null;
+    }
+
+    private void writeHead() {
+        if (unsentHead != null) {
+            var unusedFuture = context.write(unsentHead); // If this write fails, so do those of the body.
+            unsentHead = null;
+        }
+    }
+
     private ChannelFuture write(Object part) {
         lastWrite = context.writeAndFlush(part);
         return lastWrite;
     }
 
-    /** Sends a response. The future fails if the connection or the body's source does; then the connection must end. */
+    /**
+     * Sends a response. The future fails if the connection or the body's source does. Then the connection must end,
+     * unless {@linkplain #isHeadUnsent nothing was sent}.
+     */
     CompletableFuture<Void> send(Response response, boolean keep) {
+        unsentHead = null;
         if (response.status() == Response.NO_ANSWER) {
             return CompletableFuture.failedFuture(new ClosedChannelException());
         }
@@ -98,8 +118,7 @@ final class ResponseWriter {
             response.body().close();
             return done(write(first));
         }
-        var unusedFuture = context.write(first); // If this write fails, so do those of the body.
-
+        unsentHead = first;
         return body(response);
     }
 
@@ -107,10 +126,11 @@ final class ResponseWriter {
         CompletableFuture<Void> sent = AsyncLoop.follow(
                 response.length(),
                 left -> next(response.body()).thenCompose(piece -> {
+                    if (piece.isEmpty() && left > 0) {
+                        throw new IllegalStateException("the body ended " + left + " bytes too early");
+                    }
+                    writeHead();
                     if (piece.isEmpty()) {
-                        if (left > 0) {
-                            throw new IllegalStateException("the body ended " + left + " bytes too early");
-                        }
                         return done(write(LastHttpContent.EMPTY_LAST_CONTENT)).thenApply(x -> Optional.empty());
                     }
                     long remaining = left - piece.size();
