@@ -55,7 +55,11 @@ public final class Rados implements AutoCloseable {
     static Rados connectToMonitors(Config config) {
         SilentSlf4j.start();
         RadosClient client = new RadosClient(config, null, null, List.of());
-        return awaitConnection(client, () -> client.connect(() -> CompletableFuture.completedFuture(true)));
+        return awaitConnection(
+                client,
+                () -> client.connect(() -> client.monClient
+                        .firstMonMap(client.settings.connectTimeout)
+                        .thenApply(v -> true)));
     }
 
     private static Rados awaitConnection(RadosClient client, Supplier<CompletableFuture<?>> start) {

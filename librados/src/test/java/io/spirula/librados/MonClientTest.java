@@ -196,6 +196,21 @@ class MonClientTest {
     }
 
     @Test
+    void aCommandThatWaitsForTheFirstMapHasTheFsid() {
+        String fsid = "00000000-1111-2222-3333-444444444444";
+        client.start();
+        FakeConnection monitor = open();
+        var unusedFuture =
+                client.firstMonMap(TIMEOUT).thenCompose(v -> client.command(List.of("{}"), Bytes.EMPTY, TIMEOUT));
+        assertThat(monitor.sent(MonCommand.class)).isEmpty();
+
+        client.dispatch(monitor, map(fsid, 3));
+
+        assertThat(monitor.last(MonCommand.class).fsid()).hasToString(fsid);
+        assertThat(client.firstMonMap(TIMEOUT)).isCompleted();
+    }
+
+    @Test
     void aMonitorOfAnotherClusterIsLeft() {
         String ours = "00000000-1111-2222-3333-444444444444";
         client.start();

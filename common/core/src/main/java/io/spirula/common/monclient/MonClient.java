@@ -101,6 +101,7 @@ public final class MonClient implements ClusterLogClient.MonChannel {
     private final PendingMonRequests<Message> questions;
     private final PendingMonRequests<Void> sessionWaiters;
     private final PendingMonRequests<Void> keyWaiters;
+    private final PendingMonRequests<Void> mapWaiters;
 
     /**
      * Creates a monitor client, which does not connect before {@link #start}.
@@ -132,6 +133,7 @@ public final class MonClient implements ClusterLogClient.MonChannel {
         questions = new PendingMonRequests<>(reactor);
         sessionWaiters = new PendingMonRequests<>(reactor);
         keyWaiters = new PendingMonRequests<>(reactor);
+        mapWaiters = new PendingMonRequests<>(reactor);
     }
 
     /** Starts hunting for a monitor. Subscriptions and messages may be added before and after. */
@@ -159,6 +161,18 @@ public final class MonClient implements ClusterLogClient.MonChannel {
         String late = "no monitor session within " + PendingMonRequests.seconds(timeout) + " s with any of ";
         return sessionWaiters.add(
                 ++lastWaiter, () -> null, timeout, () -> late + addresses(monitors) + ": " + lastError);
+    }
+
+    /**
+     * Returns a future that completes when the first monitor map has arrived, which needs no capability. Until then,
+     * commands lack the cluster's fsid, and Ceph's monitors refuse them with EPERM.
+     */
+    public CompletableFuture<Void> firstMonMap(Duration timeout) {
+        if (monMap != null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        String late = "no monitor map within " + PendingMonRequests.seconds(timeout) + " s";
+        return mapWaiters.add(++lastWaiter, () -> null, timeout, () -> late);
     }
 
     /**
@@ -370,6 +384,7 @@ public final class MonClient implements ClusterLogClient.MonChannel {
         monitors = List.copyOf(map.monitors().values());
         subscriptions.got("monmap", map.epoch());
         listener.monMapChanged();
+        mapWaiters.takeAll().forEach(waiter -> waiter.complete(null));
         if (state instanceof State.Open open && map.rank(open.monitor.peerAddrs()) < 0) {
             sessionLost("the monitor " + open.monitor.peerAddrs() + " is not in the map any more");
         }
@@ -605,7 +620,7 @@ public final class MonClient implements ClusterLogClient.MonChannel {
         }
         waiting.clear();
         MonClientException closed = new MonClientException(Errno.ESHUTDOWN, "the client is closed");
-        List.of(commands, versionQuestions, questions, sessionWaiters, keyWaiters)
+        List.of(commands, versionQuestions, questions, sessionWaiters, keyWaiters, mapWaiters)
                 .forEach(pending -> pending.failAll(closed));
     }
 }
