@@ -349,6 +349,10 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
         watchFor(injection.after());
         boolean needsClean = kind == Nemesis.ReplicaImpact.DAMAGES_DISK
                 || kind == Nemesis.ReplicaImpact.DAMAGES_OBJECTS && !context.allowsObjectDamage();
+        if (needsClean && !plan.hasSpareCopy() && isAnyOsdPaused()) {
+            // The cluster looks clean until the OSD is marked down, and a write would then miss it.
+            await("no OSD is paused", () -> !isAnyOsdPaused(), SETTLE);
+        }
         if (needsClean && (context.hasActiveFaults() || context.hasDamagedReplicas() || !cluster.isClean())
                 || kind == Nemesis.ReplicaImpact.TRANSIENT && !context.allowsOutages()) {
             healAll();
@@ -367,6 +371,10 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
         if (kind == Nemesis.ReplicaImpact.DROPS_REQUESTS) {
             lastDropNanos = simulation.nowNanos();
         }
+    }
+
+    private boolean isAnyOsdPaused() {
+        return cluster.osds().stream().anyMatch(osd -> osd.host().isStalled());
     }
 
     /** Heals all faults, and waits until the cluster is clean. The clients continue. */

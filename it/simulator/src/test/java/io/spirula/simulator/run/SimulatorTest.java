@@ -186,6 +186,16 @@ class SimulatorTest {
                 "--watchers 0 --snapshots 0 --faults 8 --erasure 1 --nemeses take-turns,crash-at-write,out-osd");
     }
 
+    /** The simulator broke its fault model: it damaged a shard while the OSD of another one was paused. */
+    @ParameterizedTest
+    @ValueSource(longs = {4, 14, 15})
+    @Tag(Tier.CI)
+    void aPoolWithoutASpareShardIsNotDamagedDuringAPause(long seed) {
+        RunSettings settings = settings("--erasure 1 --data-shards 2 --coding-shards 1 --osds 3 --snapshots 0"
+                + " --watchers 3 --faults 12 --nemeses suspend-osd,stall-osd,wrong-shard");
+        assertThat(run(seed, settings).faults()).containsKey("wrong-shard");
+    }
+
     /**
      * Repeats runs that once failed. They are ordinary runs by now, because each change of a daemon changes the events
      * of a seed. ActingSetChoiceTest has the case of seed 131217, and ScrubTest that of seed 304641.
