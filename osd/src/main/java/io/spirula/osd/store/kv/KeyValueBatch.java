@@ -39,6 +39,15 @@ public final class KeyValueBatch {
     /** The maximum size in bytes of a buffer that {@link #clear} keeps for reuse. */
     private static final int KEPT = 4 << 20;
 
+    /**
+     * The size in bytes up to which the buffer doubles. G1 gives an array of half a region (2 MiB in the daemons) a
+     * whole one.
+     */
+    private static final int DOUBLED = 1 << 20;
+
+    /** The number of uses after which a buffer shrinks, if none of them has needed half of it. */
+    private static final int USES_BEFORE_SHRINKING = 16;
+
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
     private final int firstSize;
@@ -48,21 +57,27 @@ public final class KeyValueBatch {
     private int count;
     private Bytes writeRecord = Bytes.EMPTY;
     private int writeRecordAt;
+    private int smallUses;
 
     public KeyValueBatch(int firstSize) {
         this.firstSize = firstSize;
         array = new byte[firstSize];
     }
 
-    /** Removes all records, so that the buffer serves another transaction. */
+    /**
+     * Removes all records, so that the buffer serves another transaction. The buffer follows the recent sizes, so a
+     * burst, such as the split of a PG, does not cost memory for the rest of the daemon's life.
+     */
     public void clear() {
+        smallUses = array.length > firstSize && size < array.length / 2 ? smallUses + 1 : 0;
+        if (array.length > KEPT || smallUses == USES_BEFORE_SHRINKING) {
+            array = new byte[firstSize];
+            smallUses = 0;
+        }
         size = HEADER;
         count = 0;
         patchResults.clear();
         writeRecord = Bytes.EMPTY;
-        if (array.length > KEPT) {
-            array = new byte[firstSize];
-        }
     }
 
     /**
@@ -381,7 +396,8 @@ public final class KeyValueBatch {
         int end = Math.addExact(size, more);
         if (end > array.length) {
             // A large batch grows in smaller steps, and has room for a few more records.
-            long wanted = end > KEPT ? Math.max(end + 4096L, array.length * 5L / 4) : Math.max(end, array.length * 2L);
+            long wanted =
+                    end > DOUBLED ? Math.max(end + 4096L, array.length * 5L / 4) : Math.max(end, array.length * 2L);
             array = Arrays.copyOf(array, (int) Math.min(Integer.MAX_VALUE - 8L, wanted));
         }
     }
