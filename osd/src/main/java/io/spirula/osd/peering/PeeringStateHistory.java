@@ -21,13 +21,13 @@ final class PeeringStateHistory {
         if (from.cephName().equals(to.cephName())) {
             return;
         }
-        transitions.addLast(new PgPeering.PastStateTransition(epoch, to.cephName(), now));
+        String path = to.cephName().intern(); // All PGs of an OSD remember the same few names.
+        transitions.addLast(new PgPeering.PastStateTransition(epoch, path, now));
         if (transitions.size() > REMEMBERED_TRANSITIONS) {
             transitions.removeFirst();
         }
         Map<String, Instant> before = new LinkedHashMap<>(entered);
         entered.clear();
-        String path = to.cephName();
         for (int slash = path.indexOf('/'); slash >= 0; slash = path.indexOf('/', slash + 1)) {
             String around = path.substring(0, slash);
             entered.put(around, before.getOrDefault(around, now));
