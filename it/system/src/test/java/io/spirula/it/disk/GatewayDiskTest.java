@@ -134,7 +134,17 @@ class GatewayDiskTest {
         assertThatThrownBy(() -> get(table.commit(put(1)))).isInstanceOf(StoreException.class);
         assertThatThrownBy(((FileStore) store)::scrubDatabase).hasMessageContaining("Read-only file system");
         assertThat(get(table.read(Bytes.of("row0"), List.of(CELL)))).hasSize(1);
-        assertThatThrownBy(() -> get(store.checkWritable())).hasMessageContaining("Read-only file system");
+
+        // A write learns the cause also if an attempt to open the database again overtakes it.
+        CompletableFuture<Void> attempts = CompletableFuture.runAsync(() -> {
+            for (int i = 0; i < 20; i++) {
+                assertThatThrownBy(((FileStore) store)::scrubDatabase).isInstanceOf(StoreException.class);
+            }
+        });
+        do {
+            assertThatThrownBy(() -> get(store.checkWritable())).hasMessageContaining("Read-only file system");
+        } while (!attempts.isDone());
+        get(attempts);
     }
 
     @Test

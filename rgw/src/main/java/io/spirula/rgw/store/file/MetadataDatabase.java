@@ -512,11 +512,11 @@ final class MetadataDatabase implements AutoCloseable {
      */
     void write(WriteBatch batch, int basis) {
         access(db -> {
-            if (refusesWrites || basis != generation.get()) {
-                throw new StoreException("the database in '" + directory + "' is being repaired");
-            }
             if (whyReadOnly != null) {
                 throw whyReadOnly;
+            }
+            if (refusesWrites || basis != generation.get()) {
+                throw new StoreException("the database in '" + directory + "' is being repaired");
             }
             WriteBatchChecksum.append(batch);
             try {
