@@ -38,7 +38,7 @@ class S3EncryptionGuideTest {
             export RGW_ACCESS_KEY=root RGW_SECRET_KEY=root-secret
             export SPIRULA_JAVA_OPTS="${SPIRULA_JAVA_OPTS:-} -XX:TieredStopAtLevel=1"
             east=127.0.0.1:$((P + 4)) west=127.0.0.1:$((P + 5))
-            start() { "${@:2}" > $1.log 2>&1 & echo $! > $1.pid; }
+            start() { : > $1.log; "${@:2}" > $1.log 2>&1 & echo $! > $1.pid; }
             s3() {
               curl -s --aws-sigv4 aws:amz:us-east-1:s3 -u root:root-secret -H 'Content-Type: text/plain' \\
                 -H 'x-amz-content-sha256: UNSIGNED-PAYLOAD' -w ' %{http_code}' -X "$@" || true
