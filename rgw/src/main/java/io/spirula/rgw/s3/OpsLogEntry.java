@@ -4,6 +4,7 @@ import static io.spirula.rgw.operation.AuditTrail.cut;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
+import io.spirula.common.env.Futures;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.http.message.Response;
 import io.spirula.common.json.JsonFormatter;
@@ -99,7 +100,6 @@ final class OpsLogEntry {
                 .put("bucket", cut(bucket))
                 .put("object", cut(object))
                 .put("uri", cut(request.method() + " " + request.path() + query()))
-                .put("http_status", Integer.toString(response.status()))
                 .put("user_agent", cut(request.headers().get("user-agent", "")))
                 .put("referrer", cut(request.headers().get("referer", "").split("\\?", 2)[0]))
                 .put("trans_id", request.headers().get(NotificationEventResolver.REQUEST_ID, ""))
@@ -130,21 +130,36 @@ final class OpsLogEntry {
         /** Null once it is written: no budget covers it while the client delays the rest of the response. */
         private @Nullable Formatter unwritten;
 
+        private int status;
         private long sentBytes;
 
         LoggedBody(Response response, Formatter line) {
             this.response = response;
             this.unwritten = line;
+            status = response.status();
         }
 
         @Override
         public CompletableFuture<Bytes> next() {
             return response.body().next().whenComplete((piece, error) -> {
-                sentBytes += error == null ? piece.size() : 0;
+                if (error == null) {
+                    sentBytes += piece.size();
+                } else {
+                    brokeOff(Futures.cause(error));
+                }
                 if (error != null || piece.isEmpty() || sentBytes == response.length()) {
                     write();
                 }
             });
+        }
+
+        /** Notes why the body has failed. Before its first byte, the server sends an error instead. */
+        private void brokeOff(Throwable error) {
+            failed(error);
+            if (sentBytes == 0) {
+                status = S3Error.SERVICE_UNAVAILABLE.status();
+                errorCode = S3Error.SERVICE_UNAVAILABLE.code();
+            }
         }
 
         @Override
@@ -157,6 +172,7 @@ final class OpsLogEntry {
             Formatter line = unwritten;
             if (line != null) {
                 unwritten = null;
+                line.put("http_status", Integer.toString(status));
                 // A keep-alive response begins before its operation commits or fails.
                 audit.drainTo(line.put("error_code", errorCode).put("error_reason", cut(errorReason)));
                 long millis = TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - sinceNanos);

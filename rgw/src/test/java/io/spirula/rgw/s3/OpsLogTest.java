@@ -60,6 +60,18 @@ class OpsLogTest {
     }
 
     @Test
+    void aDownloadThatCannotBeReadIsLoggedWithItsCause() throws IOException {
+        s3.sendAs("alice", "PUT", "/photos/dog", "x".repeat(20_000));
+        s3.slow.isDamaged = _ -> true;
+
+        assertThat(s3.start("alice", "GET", "/photos/dog", "").join().body().next())
+                .isCompletedExceptionally();
+
+        assertThat(List.of(last("http_status"), last("error_code"))).containsExactly("503", "ServiceUnavailable");
+        assertThat(last("error_reason")).contains("the blob is damaged");
+    }
+
+    @Test
     void theTagsOfASessionAreLogged() {
         s3.sendAs("alice", "POST", "/", "Action=AssumeRole&Tags.member.1.Key=table&Tags.member.1.Value=orders");
         assertThat(lines.getLast()).contains("\"session_tags\":\"table=orders\"");
