@@ -8,7 +8,9 @@ import io.spirula.it.support.Tier;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.crypt.EncryptAllRecord;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.keyring.KeyRing;
 import io.spirula.rgw.message.UriEncoding;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.xml.XmlElement;
 import io.spirula.tools.rgwadmin.TestGateway.Reply;
 import java.io.ByteArrayOutputStream;
@@ -485,6 +487,17 @@ class ImportCommandTest {
         assertThat(run("--max-concurrent-ios=1"))
                 .contains("ERROR: bkt: verification")
                 .endsWith("= 1");
+    }
+
+    @Test
+    void anImportDuringAnUpgradeStoresNoOwnershipThatTheOldReleaseWouldIgnore() {
+        target.layer
+                .root()
+                .commit(new RowCompareAndSet(KeyRing.MASTER_KEY_ROW)
+                        .replace(KeyRing.MASTER_KEY, null, Bytes.of("ab".repeat(32))))
+                .join();
+        assertThat(run()).contains("WARNING: bkt: ownership: ", "finalize").endsWith("= 0");
+        assertThat(target.admin("ownership get --bucket=bkt")).contains("uploader");
     }
 
     @Test
