@@ -86,6 +86,28 @@ class ReplicationSafetyTest {
         assertThat(status("a")).isEqualTo("FAILED");
     }
 
+    /** The answer is that of Ceph 16.2.15 for an object whose tags came with the start of a multipart upload. */
+    @Test
+    void aCopyWhoseTagsTheTargetAnswersWithAnEmptyBodyGetsThemAgain() {
+        link.enable("");
+        var agent = link.start(s3);
+        link.pass(10);
+        // The upload has arrived at the target, but its answer was lost.
+        link.target.sendAs("alice", "PUT", "/copy/a", "data", "content-type", "text/plain");
+        s3.sendAs("alice", "PUT", "/bkt/a", "data", "content-type", "text/plain", "x-amz-tagging", "team=blue");
+        link.quirk = call -> {
+            requests.add(call.method() + " " + call.target());
+            return requests.getLast().equals("GET /copy/a?tagging")
+                    ? CompletableFuture.completedFuture(new Reply(200, new Headers(), Bytes.EMPTY))
+                    : null;
+        };
+        link.pass(20);
+
+        assertThat(agent.statuses()).extracting(ReplicationStatus::summary).containsExactly("current");
+        assertThat(requests).containsOnlyOnce("GET /copy/a?tagging").doesNotContain("PUT /copy/a");
+        assertThat(link.target.send("GET", "/copy/a?tagging").body()).contains("<Value>blue</Value>");
+    }
+
     @Test
     void bucketsTakeTurnsToBeCompared() {
         for (int i = 0; i < 12; i++) {

@@ -190,19 +190,22 @@ public final class TargetBucket {
                 .thenApply(x -> sum.value());
     }
 
-    /** Returns the tags of a version. A server without tagging has none. */
+    /**
+     * Returns the tags of a version. A server without tagging has none. Ceph 16 answers with an empty body if it has
+     * dropped the tags of a multipart upload.
+     */
     CompletableFuture<Map<String, String>> tags(Bytes key, String id) {
         return send("GET", key, ofVersion(id, "tagging"), Map.of())
-                .thenApply(reply -> {
-                    Map<String, String> tags = new TreeMap<>();
-                    xml(reply, "Tagging")
-                            .path("TagSet")
-                            .all("Tag")
-                            .forEach(tag -> tags.put(
-                                    tag.path("Key").text(), tag.path("Value").text()));
-                    return tags;
-                })
+                .thenApply(reply -> reply.body().isEmpty() ? Map.<String, String>of() : tagsIn(reply))
                 .exceptionally(TargetException.ifStatus(Map.of(), 501));
+    }
+
+    private static Map<String, String> tagsIn(TargetTransport.Reply reply) {
+        Map<String, String> tags = new TreeMap<>();
+        for (XmlElement tag : xml(reply, "Tagging").path("TagSet").all("Tag")) {
+            tags.put(tag.path("Key").text(), tag.path("Value").text());
+        }
+        return tags;
     }
 
     /** Returns the markers of the page that follows a key. */
