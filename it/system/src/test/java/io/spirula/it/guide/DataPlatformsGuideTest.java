@@ -74,7 +74,7 @@ class DataPlatformsGuideTest {
                 mkdir disk{1..4}
                 start server spirula server -c s3.conf /tmp/disk{1..4} --memory 1G --public-addr 127.0.0.1 --port $P
                 """);
-        awaitLog("server", "survives");
+        awaitLog("server", "S3 endpoint"); // A slow start prints the other lines before the gateway listens.
         run(block("Create a user and a bucket", "sh", 0)
                 + block("Credentials from a catalog", "sh", 0)
                 + block("Encryption", "sh", 0)

@@ -173,7 +173,7 @@ class DaemonAddressesTest {
             for address in 2001:db8::7 2001:db8::200; do ip address add $address/64 dev eth0 nodad; done
             mkdir disk
             RGW_ACCESS_KEY=root RGW_SECRET_KEY=root-secret $BIN/spirula server disk > server.log 2>&1 &
-            await grep -qs usable server.log
+            await grep -qs 'S3 endpoint' server.log
             s3() {
               curl -fsSg --noproxy '*' --aws-sigv4 aws:amz:default:s3 -u root:root-secret \\
                 -H 'x-amz-content-sha256: UNSIGNED-PAYLOAD' "http://[2001:db8::7]:7480/$1" "${@:2}"
