@@ -138,7 +138,12 @@ public final class InProcessCluster implements AutoCloseable {
         return rados.monitors();
     }
 
-    /** Returns the leading monitor's rank, or -1 while there is none. */
+    /**
+     * Returns the leading monitor's rank, or -1 if no majority of the monitors runs. During an election, waits for its
+     * result.
+     *
+     * @throws IllegalStateException if a majority runs, but elects no leader within a minute
+     */
     public int leader() {
         return rados.leader();
     }

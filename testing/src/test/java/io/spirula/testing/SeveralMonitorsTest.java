@@ -48,6 +48,21 @@ class SeveralMonitorsTest {
     }
 
     @Test
+    void theLeaderIsReportedAfterAnElectionAndNotWithoutAMajority() {
+        try (InProcessCluster cluster =
+                InProcessCluster.builder().monitors(3).osds(1).start()) {
+            for (int round = 0; round < 3; round++) {
+                cluster.stopMonitor(0);
+                assertThat(cluster.leader()).isEqualTo(1);
+                cluster.startMonitor(0);
+            }
+            cluster.stopMonitor(1);
+            cluster.stopMonitor(2);
+            assertThat(cluster.leader()).isEqualTo(-1);
+        }
+    }
+
+    @Test
     void aMonitorThatLostItsStoreGetsItFromTheOthers() {
         try (InProcessCluster cluster =
                         InProcessCluster.builder().monitors(3).osds(1).start();

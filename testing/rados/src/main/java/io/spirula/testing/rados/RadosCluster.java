@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -257,7 +258,20 @@ public final class RadosCluster implements AutoCloseable {
         return blueprint.monitorAddrs().size();
     }
 
+    /** Returns the leader's rank once a current election has ended, or -1 if no majority of the monitors runs. */
     public int leader() {
+        long running = IntStream.range(0, monitors())
+                .filter(rank -> daemons.isRunning(ClusterDaemons.monitor(rank)))
+                .count();
+        if (running <= monitors() / 2) {
+            return -1;
+        }
+        AtomicInteger leader = new AtomicInteger();
+        await("the monitors have a leader", () -> leader.updateAndGet(last -> currentLeader()) >= 0, () -> "");
+        return leader.get();
+    }
+
+    private int currentLeader() {
         return IntStream.range(0, monitors())
                 .filter(rank -> daemons.stateOf(rank) == MonState.LEADER)
                 .findFirst()
