@@ -5,16 +5,16 @@ package io.spirula.crush;
  * ignored. Ceph: Formatter.
  */
 public interface DumpFormatter {
-    void openObject(String name);
+    DumpFormatter openObject(String name);
 
-    void openArray(String name);
+    DumpFormatter openArray(String name);
 
     /** Ends the innermost open object or array. */
-    void close();
+    DumpFormatter close();
 
-    void put(String name, long value);
+    DumpFormatter put(String name, long value);
 
-    void put(String name, double value);
+    DumpFormatter put(String name, double value);
 
-    void put(String name, String value);
+    DumpFormatter put(String name, String value);
 }

@@ -1,5 +1,6 @@
 package io.spirula.mgr.advice;
 
+import io.spirula.common.config.HostName;
 import io.spirula.common.control.DeploymentMetadata;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.OsdMap;
@@ -104,11 +105,7 @@ public record Evidence(
 
     /** Compares host names without their domains, which gateways do not report. */
     static boolean isSameHost(String one, String other) {
-        return brief(one).equals(brief(other));
-    }
-
-    static String brief(String host) {
-        return host.replaceFirst("\\..*", "");
+        return HostName.brief(one).equals(HostName.brief(other));
     }
 
     /** Returns the step that runs {@code ceph} with some words. */

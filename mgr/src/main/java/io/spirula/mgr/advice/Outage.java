@@ -1,5 +1,6 @@
 package io.spirula.mgr.advice;
 
+import io.spirula.common.config.HostName;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,7 +24,7 @@ record Outage(Installation daemon, Problem problem, boolean mayShareHost) {
      */
     static List<Problem> byHost(List<Outage> outages, Set<String> workingHosts) {
         Map<String, List<Outage>> hosts = new LinkedHashMap<>();
-        outages.forEach(outage -> hosts.computeIfAbsent(Evidence.brief(outage.daemon.host()), _ -> new ArrayList<>())
+        outages.forEach(outage -> hosts.computeIfAbsent(HostName.brief(outage.daemon.host()), _ -> new ArrayList<>())
                 .add(outage));
         List<Problem> problems = new ArrayList<>();
         hosts.forEach((host, down) -> {

@@ -1,5 +1,6 @@
 package io.spirula.mgr.advice;
 
+import io.spirula.common.config.HostName;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.mgr.gateway.KnownGateway;
@@ -133,7 +134,7 @@ public final class Problems {
                                 .map(gateway ->
                                         Map.of("hostname", gateway.report().host())))
                 .flatMap(all -> all)
-                .map(metadata -> Evidence.brief(metadata.getOrDefault("hostname", "")))
+                .map(metadata -> HostName.brief(metadata.getOrDefault("hostname", "")))
                 .collect(Collectors.toSet());
     }
 

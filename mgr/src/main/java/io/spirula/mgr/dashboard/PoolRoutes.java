@@ -16,7 +16,6 @@ import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.control.PgStatsDelta;
 import io.spirula.common.control.PoolSpaceUsage;
 import io.spirula.common.control.ReadBalanceScore;
-import io.spirula.common.maps.CrushDumpFormatterAdapter;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.pg.ObjectStats;
@@ -212,7 +211,7 @@ record PoolRoutes(HttpToManagerBridge manager, PgMap pgMap, ReadBalanceScore bal
 
     /** Returns a rule as {@code osd crush rule dump} prints it. */
     static Object rule(CrushMap crush, int number) {
-        return ClusterMapJson.written(f -> new CrushDump(crush, new CrushDumpFormatterAdapter(f)).rule(number));
+        return Json.written(f -> new CrushDump(crush, f).rule(number));
     }
 
     private Object rule(ApiCall call) {

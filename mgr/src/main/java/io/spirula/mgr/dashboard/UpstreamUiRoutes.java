@@ -6,7 +6,6 @@ import io.spirula.common.admin.OptionHelpFormatter;
 import io.spirula.common.command.Json;
 import io.spirula.common.config.Option;
 import io.spirula.common.config.OptionTable;
-import io.spirula.common.control.ClusterMapJson;
 import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.control.MgrModuleNames;
 import io.spirula.common.maps.OsdMap;
@@ -130,7 +129,7 @@ record UpstreamUiRoutes(HttpToManagerBridge manager) {
     /** Returns the nodes of {@code osd tree}. */
     private static List<Object> nodes(OsdMap map) {
         OsdTree tree = new OsdTree(map, null, null);
-        return Json.list(tree.nodes(), node -> ClusterMapJson.written(f -> tree.dump(node, f)));
+        return Json.list(tree.nodes(), node -> Json.written(f -> tree.dump(node, f)));
     }
 
     private Json poolInfo() {

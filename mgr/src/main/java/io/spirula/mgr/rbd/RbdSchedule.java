@@ -1,5 +1,6 @@
 package io.spirula.mgr.rbd;
 
+import static io.spirula.common.control.CommandPreconditions.parsed;
 import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
@@ -7,7 +8,6 @@ import io.spirula.common.command.CommandException;
 import io.spirula.common.command.Json;
 import io.spirula.common.types.Errno;
 import io.spirula.common.value.Durations;
-import io.spirula.common.value.InvalidValueException;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.LocalTime;
@@ -45,12 +45,10 @@ record RbdSchedule(List<ScheduleInterval> periods) {
          * @throws CommandException with EINVAL if either is malformed
          */
         static ScheduleInterval parse(String interval, String start) {
-            long minutes;
-            try {
-                minutes = Durations.whole(interval, Duration.ofMinutes(1));
-            } catch (InvalidValueException e) {
-                throw new CommandException(Errno.EINVAL, "Invalid interval (" + interval + "): " + e.getMessage());
-            }
+            long minutes = parsed(
+                    "Invalid interval (" + interval + ")",
+                    interval,
+                    text -> Durations.whole(text, Duration.ofMinutes(1)));
             invalidIf(minutes == 0 || minutes >= 1_000_000L * DAY, "Invalid interval (" + interval + ")");
             if (start.isEmpty()) {
                 return new ScheduleInterval(minutes, 0, "");

@@ -1,12 +1,11 @@
 package io.spirula.mgr.volumes;
 
+import static io.spirula.common.control.CommandPreconditions.parsed;
 import static io.spirula.common.control.CommandPreconditions.invalidIf;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.spirula.common.command.CommandException;
 import io.spirula.common.command.Json;
-import io.spirula.common.types.Errno;
-import io.spirula.common.value.InvalidValueException;
+import io.spirula.common.value.Durations;
 import io.spirula.common.value.Times;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,24 +48,12 @@ record SnapSchedule(
         invalidIf(
                 !parts.matches() || Long.parseLong(parts.group(1)) == 0,
                 "invalid schedule '" + repeat + "': write a number and one of h, d, w, M or y, as in 12h");
-        Duration unit = switch (parts.group(2)) {
-            case "m" -> Duration.ofMinutes(1);
-            case "h" -> Duration.ofHours(1);
-            case "d" -> Duration.ofDays(1);
-            case "w" -> Duration.ofDays(7);
-            case "M" -> Duration.ofDays(30);
-            default -> Duration.ofDays(365);
-        };
-        return unit.multipliedBy(Long.parseLong(parts.group(1)));
+        return Duration.ofSeconds(Durations.wholeSeconds(repeat.replace("M", "mo")));
     }
 
     /** Parses a start time, and drops its fraction of a second. */
     static Instant time(String text) {
-        try {
-            return Times.parse(text).truncatedTo(ChronoUnit.SECONDS);
-        } catch (InvalidValueException e) {
-            throw new CommandException(Errno.EINVAL, "invalid start time: " + e.getMessage());
-        }
+        return parsed("invalid start time", text, Times::parse).truncatedTo(ChronoUnit.SECONDS);
     }
 
     /** Returns the latest scheduled time that has passed without a snapshot, or null if none is owed. */

@@ -8,7 +8,6 @@ import io.spirula.common.command.Json;
 import io.spirula.common.control.ClusterMapJson;
 import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.control.CommandOutputFormats;
-import io.spirula.common.maps.CrushDumpFormatterAdapter;
 import io.spirula.common.maps.CrushTreeTable;
 import io.spirula.crush.Bucket;
 import io.spirula.crush.CrushDump;
@@ -25,9 +24,7 @@ public record CrushQueryCommands(PendingCrushEditor crush) {
         commands.on("osd crush ls", this::list);
         commands.on("osd crush weight-set ls", this::weightSets);
         commands.json(
-                "osd crush weight-set dump",
-                c -> ClusterMapJson.written(
-                        f -> new CrushDump(crush.committed(), new CrushDumpFormatterAdapter(f)).chooseArgs()));
+                "osd crush weight-set dump", c -> Json.written(f -> new CrushDump(crush.committed(), f).chooseArgs()));
     }
 
     private CommandHandlerResult tree(CommandInvocation call) {
@@ -36,8 +33,7 @@ public record CrushQueryCommands(PendingCrushEditor crush) {
         return CommandOutputFormats.of(
                 call,
                 () -> CrushTreeTable.of(map, shadow, crush::weightSetName),
-                () -> ClusterMapJson.dumped(
-                        f -> CrushTree.dump(map, shadow, crush::weightSetName, new CrushDumpFormatterAdapter(f))));
+                () -> ClusterMapJson.dumped(f -> CrushTree.dump(map, shadow, crush::weightSetName, f)));
     }
 
     private CommandHandlerResult list(CommandInvocation call) {

@@ -7,10 +7,8 @@ import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.ClusterMapJson;
 import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.control.CommandOutputFormats;
-import io.spirula.common.maps.CrushDumpFormatterAdapter;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushDump;
@@ -58,7 +56,7 @@ public record CrushRuleCommands(OsdmapService osdmap, PendingCrushEditor crush, 
     }
 
     private static Object rule(CrushMap map, int number) {
-        return ClusterMapJson.written(f -> new CrushDump(map, new CrushDumpFormatterAdapter(f)).rule(number));
+        return Json.written(f -> new CrushDump(map, f).rule(number));
     }
 
     private CommandHandlerResult create(CommandInvocation call, String mode, String deviceClass) {

@@ -1,5 +1,6 @@
 package io.spirula.mon.fs;
 
+import static io.spirula.common.control.CommandPreconditions.parsed;
 import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
@@ -16,8 +17,6 @@ import io.spirula.common.value.Durations;
 import io.spirula.common.value.Numbers;
 import io.spirula.common.value.Sizes;
 import io.spirula.mon.mdsmap.MdsmapService;
-import io.spirula.mon.service.StrictNumberParser;
-import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -101,8 +100,7 @@ public record FsSettingCommands(MdsmapService mdsmap, FsLookup lookup) {
     private static long atLeast(CommandInvocation call, Function<String, Long> parser, long least, String rule) {
         String text = call.string("val");
         invalidIf(!text.matches("[+-]?\\d.*"), call.string("var") + " requires an integer value");
-        long number =
-                StrictNumberParser.parse(call.string("var"), text, text.startsWith("-") ? Numbers::count : parser);
+        long number = parsed(call.string("var"), text, text.startsWith("-") ? Numbers::count : parser);
         refuseIf(number < least, Errno.ERANGE, call.string("var") + " must " + rule);
         return number;
     }
@@ -113,10 +111,7 @@ public record FsSettingCommands(MdsmapService mdsmap, FsLookup lookup) {
 
     private static int seconds(CommandInvocation call) {
         return small(atLeast(
-                call,
-                text -> Durations.whole(text, Duration.ofSeconds(1)),
-                MIN_SESSION_SECONDS,
-                "be at least " + MIN_SESSION_SECONDS + "s"));
+                call, Durations::wholeSeconds, MIN_SESSION_SECONDS, "be at least " + MIN_SESSION_SECONDS + "s"));
     }
 
     private static void allow(MdsMap.Builder fs, int flag, boolean allow) {

@@ -1,5 +1,6 @@
 package io.spirula.mon.health;
 
+import static io.spirula.common.control.CommandPreconditions.parsed;
 import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
@@ -13,7 +14,6 @@ import io.spirula.common.format.TimeFormats;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.types.Errno;
 import io.spirula.common.value.Durations;
-import io.spirula.common.value.InvalidValueException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -82,11 +82,7 @@ public record HealthCommands(HealthService health, Clock clock) {
         if (call.has("ttl")) {
             String ttl = call.string("ttl");
             invalidIf(ttl.isEmpty(), "invalid duration:  (timespan = 0)");
-            try {
-                until = clock.steadyNow().plus(Durations.parse(ttl));
-            } catch (InvalidValueException e) {
-                return CommandHandlerResult.refused(Errno.EINVAL, "invalid duration: " + e.getMessage());
-            }
+            until = clock.steadyNow().plus(parsed("invalid duration", ttl, Durations::parse));
         }
         HealthCheck check = health.checks().get(code);
         boolean sticky = call.flag("sticky");

@@ -198,7 +198,7 @@ public record OsdQueryCommands(
     }
 
     private static Object osdJson(OsdMap map, int osd) {
-        return ClusterMapJson.written(f -> map.dumpOsd(osd, f));
+        return Json.written(f -> map.dumpOsd(osd, f));
     }
 
     private CommandHandlerResult info(CommandInvocation call) {

@@ -1,5 +1,6 @@
 package io.spirula.mon.osdmap;
 
+import static io.spirula.common.control.CommandPreconditions.parsed;
 import static io.spirula.common.config.MonConf.OSD_POOL_DEFAULT_ERASURE_CODE_PROFILE;
 import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.orInvalid;
@@ -19,7 +20,6 @@ import io.spirula.erasure.ErasureCode;
 import io.spirula.erasure.InvalidProfileException;
 import io.spirula.erasure.LrcCrushStep;
 import io.spirula.erasure.ValidatedProfile;
-import io.spirula.mon.service.StrictNumberParser;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -146,7 +146,7 @@ public record ErasureCodeProfile(NavigableMap<String, String> values, ErasureCod
 
     /** Returns the size in bytes of the part of an object that is stored in one chunk, or 0 if it is not set. */
     public long stripeUnit() {
-        return StrictNumberParser.parse("stripe_unit", values.getOrDefault("stripe_unit", "0"), Sizes::bytes);
+        return parsed("stripe_unit", values.getOrDefault("stripe_unit", "0"), Sizes::bytes);
     }
 
     /** Adds a CRUSH rule for the chunks of this code. */

@@ -1,5 +1,6 @@
 package io.spirula.mon.pool;
 
+import static io.spirula.common.control.CommandPreconditions.parsed;
 import static io.spirula.common.control.CommandPreconditions.invalidIf;
 
 import io.spirula.common.maps.OsdMap;
@@ -27,7 +28,7 @@ record PoolOptionParser(OsdMap map, PgPool pool) {
         }
         return switch (key) {
             case "scrub_min_interval", "scrub_max_interval", "deep_scrub_interval", "read_lease_interval" ->
-                unlessZero(StrictNumberParser.parse(key, text, Durations::realSeconds));
+                unlessZero(parsed(key, text, Durations::realSeconds));
             case "compression_required_ratio" -> upTo(1, text, key + " is out of range (0-1): '" + text + "'");
             case "target_size_ratio" -> upTo(Double.POSITIVE_INFINITY, text, key + " cannot be negative");
             case "pg_autoscale_bias" -> upTo(1000, text, key + " must be between 0 and 1000");
@@ -43,9 +44,9 @@ record PoolOptionParser(OsdMap map, PgPool pool) {
                 invalidIf(map.poolId(text) < 0, "expecting value 'pool name'");
                 yield map.poolId(text);
             }
-            case "target_size_bytes" -> unlessZero(StrictNumberParser.<Long>parse(key, text, Sizes::bytes));
+            case "target_size_bytes" -> unlessZero(parsed(key, text, Sizes::bytes));
             case "compression_max_blob_size", "compression_min_blob_size", "csum_max_block", "csum_min_block" ->
-                unlessZero(StrictNumberParser.parse(key, text, Sizes::signedBytes));
+                unlessZero(parsed(key, text, Sizes::signedBytes));
             default -> unlessZero(number(key, StrictNumberParser.integer(text)));
         };
     }

@@ -1,5 +1,7 @@
 package io.spirula.mon.pool;
 
+import static io.spirula.common.control.CommandPreconditions.parsed;
+
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
@@ -11,7 +13,6 @@ import io.spirula.common.value.Numbers;
 import io.spirula.common.value.Sizes;
 import io.spirula.mon.mgrmap.ManagerReportCache;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.service.StrictNumberParser;
 
 /** The commands that set and show the quotas of pools. Replies follow Ceph's mon/OSDMonitor.cc. */
 public record PoolQuotaCommands(OsdmapService osdmap, ManagerReportCache reports) {
@@ -27,7 +28,7 @@ public record PoolQuotaCommands(OsdmapService osdmap, ManagerReportCache reports
         String text = call.string("val");
         PgPool.Builder changed = named.pool().toBuilder();
         boolean objects = field.equals("max_objects");
-        long value = StrictNumberParser.<Long>parse(field, text, objects ? Numbers::unsignedCount : Sizes::bytes);
+        long value = parsed(field, text, objects ? Numbers::unsignedCount : Sizes::bytes);
         osdmap.changePool(named.id(), objects ? changed.quotaMaxObjects(value) : changed.quotaMaxBytes(value));
         return CommandHandlerResult.committed("set-quota " + field + " = " + value + " for pool " + name);
     }

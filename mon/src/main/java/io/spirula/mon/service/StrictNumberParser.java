@@ -1,10 +1,11 @@
 package io.spirula.mon.service;
 
+import static io.spirula.common.control.CommandPreconditions.whyNoInteger;
+
 import io.spirula.common.command.CommandException;
 import io.spirula.common.types.Errno;
 import io.spirula.common.value.InvalidValueException;
 import io.spirula.common.value.Numbers;
-import java.util.function.Function;
 
 /**
  * Parses the numbers in text arguments of commands. For an invalid number, all methods throw a CommandException with
@@ -19,12 +20,7 @@ public final class StrictNumberParser {
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException e) {
-            throw refused(
-                    "integer",
-                    text,
-                    text.matches("[+-]?\\d+")
-                            ? "The option value '" + text + "' seems to be invalid"
-                            : "Expected option value to be integer, got '" + text + "'");
+            throw refused("integer", text, whyNoInteger(text));
         }
     }
 
@@ -34,15 +30,6 @@ public final class StrictNumberParser {
             return Numbers.real(text);
         } catch (InvalidValueException e) {
             throw refused("floating point", text, "strict_strtod: expected double, got: '" + text + "'");
-        }
-    }
-
-    /** Applies a parser of {@code io.spirula.common.value} to the value of a setting. */
-    public static <T> T parse(String setting, String text, Function<String, T> parser) {
-        try {
-            return parser.apply(text);
-        } catch (InvalidValueException e) {
-            throw new CommandException(Errno.EINVAL, setting + ": " + e.getMessage());
         }
     }
 

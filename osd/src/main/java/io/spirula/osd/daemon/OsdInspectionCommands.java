@@ -8,6 +8,7 @@ import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
 import io.spirula.common.env.Futures;
+import io.spirula.common.format.TimeFormats;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.message.mon.MonGetOsdMap;
 import io.spirula.common.pg.dump.HeartbeatPingDump;
@@ -15,8 +16,6 @@ import io.spirula.common.pg.stats.OsdStat;
 import io.spirula.common.types.EntityAddr;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -28,8 +27,6 @@ import java.util.TreeSet;
  */
 record OsdInspectionCommands(OsdCore core, OsdPgHost host, HeartbeatService heartbeats, OsdBeaconSender beacons) {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
-    private static final DateTimeFormatter STAMP =
-            DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'+0000'").withZone(ZoneOffset.UTC);
 
     /**
      * The heartbeat times to one peer on one network, for {@code dump_osd_network}.
@@ -130,7 +127,7 @@ record OsdInspectionCommands(OsdCore core, OsdPgHost host, HeartbeatService hear
     }
 
     private static Json blocked(EntityAddr addr, Instant until) {
-        return Json.object().put("entity_addr_t", Json.address(addr)).put("expire_time", STAMP.format(until));
+        return Json.object().put("entity_addr_t", Json.address(addr)).put("expire_time", TimeFormats.iso(until));
     }
 
     private Object pools(CommandInvocation call) {

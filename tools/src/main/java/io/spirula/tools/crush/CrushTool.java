@@ -4,7 +4,6 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.ClasspathResources;
 import io.spirula.common.env.TextFile;
 import io.spirula.common.json.JsonFormatter;
-import io.spirula.common.maps.CrushDumpFormatterAdapter;
 import io.spirula.common.maps.CrushTreeTable;
 import io.spirula.crush.AbstractCrushMap;
 import io.spirula.crush.ChooseArgs;
@@ -272,7 +271,7 @@ public final class CrushTool {
         }
         if (options.dump) {
             JsonFormatter json = options.format.equals("json") ? JsonFormatter.compact() : JsonFormatter.pretty();
-            json.object("crush_map", new CrushDump(map, new CrushDumpFormatterAdapter(json))::all);
+            json.object("crush_map", new CrushDump(map, json)::all);
             out.print(json + "\n");
         }
         if (options.decompile) {

@@ -50,7 +50,7 @@ public record Keyring(
      */
     public static Keyring load(Path file) throws IOException {
         try {
-            return new KeyringParser(TextFile.read(file), file + ": ").parse();
+            return KeyringParser.parse(TextFile.read(file), file + ": ");
         } catch (MalformedInput e) {
             throw new MalformedInput(file + ": " + e.getMessage(), e);
         }
@@ -91,7 +91,7 @@ public record Keyring(
     }
 
     public static Keyring parse(String text) {
-        return new KeyringParser(text, "").parse();
+        return KeyringParser.parse(text, "");
     }
 
     /**

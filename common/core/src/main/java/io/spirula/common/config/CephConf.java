@@ -58,7 +58,7 @@ public final class CephConf {
     }
 
     public static CephConf parse(String text, String source) {
-        return new CephConf(source, new ConfParser(text, source).parse());
+        return new CephConf(source, new ConfParser(text, source + ":", false).parse());
     }
 
     /**

@@ -189,7 +189,7 @@ record ConfLinter(String source, boolean isStrict) {
             case SECS -> "a time, such as 30 or 5m";
             case LEVELS -> "a level, such as 5 or 1/5";
             case UUID -> "the 36 characters that 'ceph fsid' or uuidgen prints";
-            case STR, ADDR, ADDRVEC -> "one of these";
+            case STR, ADDR, ADDRVEC, NETWORKS -> "one of these";
         };
         return kind
                 + (option.min().isEmpty() ? "" : ", at least " + option.min())

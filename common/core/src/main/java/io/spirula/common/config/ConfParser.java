@@ -4,16 +4,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Parses the text of a ceph.conf file character by character, as Ceph's common/ConfUtils.cc does. A comment always ends
- * with its line. Elsewhere, a backslash joins two lines or escapes the next character. Accepts some unambiguous files
- * that upstream Ceph refuses: without an end of the last line, with comment signs between quotes or brackets, or with
- * options before the first section.
+ * Parses the text of a ceph.conf file or a keyring character by character, as Ceph's common/ConfUtils.cc does. A
+ * comment always ends with its line. Elsewhere, a backslash joins two lines or escapes the next character. Accepts some
+ * unambiguous files that upstream Ceph refuses: without an end of the last line, with comment signs between quotes or
+ * brackets, or with options before the first section.
  */
-final class ConfParser {
+public final class ConfParser {
     private static final char END = '\uffff';
 
     private final String text;
-    private final String source;
+    private final String where;
+    private final boolean isKeyring;
     private int at;
     private int counted;
     private int lineNumber = 1;
@@ -23,11 +24,18 @@ final class ConfParser {
      *
      * @param key empty for a heading
      */
-    record OptionOrSectionLine(int number, String section, String key, String value) {}
+    public record OptionOrSectionLine(int number, String section, String key, String value) {}
 
-    ConfParser(String text, String source) {
+    /**
+     * Creates a parser for the text of one file.
+     *
+     * @param where what precedes the line number in an error message
+     * @param isKeyring whether a backslash in a heading belongs to the name, and indented lines may continue any value
+     */
+    public ConfParser(String text, String where, boolean isKeyring) {
         this.text = text;
-        this.source = source;
+        this.where = where;
+        this.isKeyring = isKeyring;
     }
 
     /**
@@ -35,7 +43,7 @@ final class ConfParser {
      *
      * @throws ConfigException if a line is invalid; the message names it
      */
-    List<OptionOrSectionLine> parse() {
+    public List<OptionOrSectionLine> parse() {
         List<OptionOrSectionLine> lines = new ArrayList<>();
         String section = "global";
         while (skipEmptyLines()) {
@@ -51,9 +59,11 @@ final class ConfParser {
         return lines;
     }
 
+    /** Returns the number of the line at the current position, starting at 1. */
     private int currentLine() {
-        lineNumber += line(text.subSequence(counted, at), at - counted) - 1;
-        counted = at;
+        for (; counted < at; counted++) {
+            lineNumber += isLineEnd(text.charAt(counted)) && !text.startsWith("\r\n", counted) ? 1 : 0;
+        }
         return lineNumber;
     }
 
@@ -96,6 +106,9 @@ final class ConfParser {
             return false;
         }
         at = Math.min(text.length(), at + (text.startsWith("\r\n", at + 1) ? 3 : 2));
+        if (isKeyring) {
+            skipBlanks();
+        }
         return true;
     }
 
@@ -114,10 +127,9 @@ final class ConfParser {
     }
 
     private String heading() {
-        int from = at;
         String name = enclosed(']', "a section is written [name]");
         if (name.isEmpty()) {
-            throw malformed("a section is written [name]", from);
+            throw malformed("a section is written [name]");
         }
         return name;
     }
@@ -129,13 +141,16 @@ final class ConfParser {
      * @param rule the message of the syntax error if {@code end} is missing
      */
     private String enclosed(char end, String rule) {
-        int from = at++;
+        at++;
         StringBuilder inner = new StringBuilder();
         while (peek() != end) {
-            if (atLineEnd() || skipContinuation()) {
-                throw malformed(rule, from);
+            if (isKeyring && skipContinuation()) {
+                continue;
             }
-            inner.append(character());
+            if (atLineEnd() || skipContinuation()) {
+                throw malformed(rule);
+            }
+            inner.append(isKeyring && end == ']' ? text.charAt(at++) : character());
         }
         at++;
         return inner.toString();
@@ -150,11 +165,10 @@ final class ConfParser {
     }
 
     private String key() {
-        int from = at;
         StringBuilder key = new StringBuilder();
         while (peek() != '=') {
             if (atLineEnd() || atComment() || peek() == '[') {
-                throw malformed("neither [section] nor key = value", from);
+                throw malformed("neither [section] nor key = value");
             }
             if (!skipContinuation()) {
                 key.append(text.charAt(at++));
@@ -162,7 +176,7 @@ final class ConfParser {
         }
         String name = CephConf.keyName(key);
         if (name.isEmpty()) {
-            throw malformed("neither [section] nor key = value", from);
+            throw malformed("neither [section] nor key = value");
         }
         at++;
         return name;
@@ -175,6 +189,7 @@ final class ConfParser {
         }
         char first = peek();
         if (first == '"' || first == '\'') {
+            currentLine();
             return trimmed(enclosed(first, "a quote is not closed on its line"));
         }
         StringBuilder value = new StringBuilder();
@@ -199,32 +214,20 @@ final class ConfParser {
     }
 
     private void endLine() {
-        int from = at;
+        currentLine();
         skipBlanks();
         if (atComment()) {
             skipToLineEnd();
         }
         if (!atLineEnd() && !skipContinuation()) {
-            throw malformed("text follows what should end the line", from);
+            throw malformed("text follows what should end the line");
         }
     }
 
     /**
-     * Returns a syntax error with the file and line number. Omits the text of the line, which may contain a secret key.
+     * Returns a syntax error with the number of the line that was counted last. Omits its text, which may be a secret.
      */
-    private ConfigException malformed(String what, int from) {
-        return new ConfigException(source + ":" + line(text, from) + ": " + what);
-    }
-
-    /** Returns the line number, starting at 1, of a character offset in {@code text}. */
-    static int line(CharSequence text, int position) {
-        int line = 1;
-        for (int i = 0; i < position; i++) {
-            char c = text.charAt(i);
-            if (c == '\n' || c == '\r' && (i + 1 == text.length() || text.charAt(i + 1) != '\n')) {
-                line++;
-            }
-        }
-        return line;
+    private ConfigException malformed(String what) {
+        return new ConfigException(where + lineNumber + ": " + what);
     }
 }

@@ -72,7 +72,8 @@ final class ConfigArgumentParser {
 
     private static String checked(Option option, String value) {
         try {
-            if (option.type() == OptionType.STR && ConfLinter.isAboutSafety(option) && !value.isEmpty()) {
+            boolean isText = option.type() == OptionType.STR || option.type() == OptionType.NETWORKS;
+if (isText && ConfLinter.isAboutSafety(option) && !value.isEmpty()) {
                 option.normalized(value);
             }
             return option.unambiguous(value);

@@ -51,7 +51,7 @@ public final class GlobalConf {
             .services("osd")
             .flags("startup")
             .about("address of this OSD for other OSDs");
-    public static final Setting<String> CLUSTER_NETWORK = ALL.text("cluster_network", "")
+    public static final Setting<String> CLUSTER_NETWORK = ALL.networks("cluster_network", "")
             .services("osd")
             .flags("startup")
             .about("networks from which an OSD's address for replication is chosen");
@@ -213,7 +213,7 @@ public final class GlobalConf {
             .flags("startup")
             .effect(LOCAL)
             .about("address to which this monitor binds, if it differs from its public address");
-    public static final Setting<String> PUBLIC_NETWORK = ALL.text("public_network", "")
+    public static final Setting<String> PUBLIC_NETWORK = ALL.networks("public_network", "")
             .services("mon", "mds", "osd", "mgr")
             .flags("startup")
             .about("networks from which a daemon's address for clients is chosen");

@@ -1,10 +1,8 @@
 package io.spirula.common.config;
 
 import io.spirula.common.value.InvalidValueException;
-import io.spirula.common.value.Networks;
 import java.math.BigDecimal;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /**
  * The description of an option in the table of options.
@@ -34,9 +32,6 @@ public record Option(
         List<String> seeAlso,
         String description,
         SupportLevel effect) {
-    private static final Pattern LISTS_NETWORKS =
-            Pattern.compile("(public|cluster)_network|rgw_trusted_proxies|rgw_\\w+_allowed_networks");
-
     /** The effect of an option in Spirula. Ceph's flags describe its effect in upstream programs. */
     public enum SupportLevel {
         /** A running daemon applies changes of the option, if {@link #canUpdateAtRuntime} permits them. */
@@ -129,9 +124,7 @@ public record Option(
     /** Normalizes a value like {@link #normalized}, but checks only its type and unit. */
     String typed(String text) {
         try {
-            if (LISTS_NETWORKS.matcher(name).matches()) {
-                Networks.list(text);
-            }
+
             return type.normalized(unit.number(text, type));
         } catch (InvalidValueException e) {
             throw new InvalidOptionValue(e);

@@ -6,6 +6,7 @@ import io.spirula.common.types.Uuid;
 import io.spirula.common.value.Booleans;
 import io.spirula.common.value.CephAddress;
 import io.spirula.common.value.Durations;
+import io.spirula.common.value.Networks;
 import io.spirula.common.value.Numbers;
 import io.spirula.common.value.Sizes;
 import java.math.BigDecimal;
@@ -27,6 +28,8 @@ public enum OptionType {
     ADDR,
     ADDRVEC,
     UUID,
+    /** A list of networks, which is kept as it is written. Descriptions show it as a string. */
+    NETWORKS,
     /** The log level of a subsystem: {@code 1/5}, or one number for both parts. Descriptions show it as a string. */
     LEVELS;
 
@@ -34,7 +37,7 @@ public enum OptionType {
 
     /** Returns Ceph's name of this type of options. */
     public String label() {
-        return this == LEVELS ? "str" : name().toLowerCase(Locale.ROOT);
+        return this == LEVELS || this == NETWORKS ? "str" : name().toLowerCase(Locale.ROOT);
     }
 
     /**
@@ -45,12 +48,16 @@ public enum OptionType {
     String normalized(String text) {
         return switch (this) {
             case STR -> text;
+            case NETWORKS -> {
+                Networks.list(text);
+                yield text;
+            }
             case BOOL -> Boolean.toString(Booleans.parseOrInteger(text));
             case INT -> Long.toString(Numbers.count(text));
             case UINT -> Long.toString(Numbers.unsignedCount(text));
             case FLOAT -> text.strip().matches("[+-]?(nan|inf)") ? text.strip() : fixed(Numbers.real(text));
             case SIZE -> Long.toString(Sizes.bytes(text));
-            case SECS -> text.isBlank() ? "0" : Long.toString(Durations.whole(text, Duration.ofSeconds(1)));
+            case SECS -> text.isBlank() ? "0" : Long.toString(Durations.wholeSeconds(text));
             case MILLISECS -> Long.toString(Durations.whole(text, Duration.ofMillis(1)));
             case ADDR -> address(text);
             case ADDRVEC -> addresses(text);
@@ -62,7 +69,7 @@ public enum OptionType {
     boolean isNumber() {
         return switch (this) {
             case BOOL, INT, UINT, FLOAT, SIZE, SECS, MILLISECS -> true;
-            case STR, ADDR, ADDRVEC, UUID, LEVELS -> false;
+            case STR, ADDR, ADDRVEC, UUID, NETWORKS, LEVELS -> false;
         };
     }
 

@@ -4,7 +4,6 @@ import io.spirula.common.value.Durations;
 import io.spirula.common.value.InvalidValueException;
 import io.spirula.common.value.Numbers;
 import io.spirula.common.value.Sizes;
-import java.time.Duration;
 
 /**
  * What the number of an option counts, if its {@link OptionType} does not say so. Ceph declares many durations and
@@ -29,7 +28,7 @@ public enum OptionUnit {
             case SECONDS ->
                 type == OptionType.FLOAT
                         ? Double.toString(Durations.realSeconds(text))
-                        : Long.toString(Durations.whole(text, Duration.ofSeconds(1)));
+                        : Long.toString(Durations.wholeSeconds(text));
             case BYTES -> Long.toString(Sizes.countedBytes(text));
             case NONE, MEBIBYTES ->
                 throw new InvalidValueException(text, "is not a plain number: the option counts MiB, so write no unit");

@@ -180,13 +180,13 @@ public final class RgwConf {
             .services("rgw")
             .flags("startup")
             .about("Kafka brokers that topics may name, as HOST:PORT or ssl://HOST:PORT; * for all");
-    public static final Setting<String> RGW_NOTIFICATION_ALLOWED_NETWORKS = ALL.text(
+    public static final Setting<String> RGW_NOTIFICATION_ALLOWED_NETWORKS = ALL.networks(
                     "rgw_notification_allowed_networks", "")
             .services("rgw")
             .flags("startup")
             .about("networks to which a gateway sends events over HTTP; empty for public ones, and in"
                     + " administrators' topics for all but loopback and link-local addresses");
-    public static final Setting<String> RGW_OIDC_ALLOWED_NETWORKS = ALL.text("rgw_oidc_allowed_networks", "")
+    public static final Setting<String> RGW_OIDC_ALLOWED_NETWORKS = ALL.networks("rgw_oidc_allowed_networks", "")
             .services("rgw")
             .flags("startup")
             .about("networks of the OIDC providers that accounts and tenants register; empty for public ones");
@@ -277,7 +277,7 @@ public final class RgwConf {
             .services("rgw")
             .seeAlso("rgw_crypt_require_ssl")
             .about("believe a proxy's header that says that the client has used TLS");
-    public static final Setting<String> RGW_TRUSTED_PROXIES = ALL.text("rgw_trusted_proxies", "127.0.0.0/8,::1/128")
+    public static final Setting<String> RGW_TRUSTED_PROXIES = ALL.networks("rgw_trusted_proxies", "127.0.0.0/8,::1/128")
             .services("rgw")
             .flags("startup")
             .seeAlso("rgw_remote_addr_param", "rgw_trust_forwarded_https")

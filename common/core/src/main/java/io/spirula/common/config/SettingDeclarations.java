@@ -40,6 +40,10 @@ final class SettingDeclarations {
         return new Builder<>(name, OptionType.STR, String.class, value, value);
     }
 
+    Builder<String> networks(String name, String value) {
+        return new Builder<>(name, OptionType.NETWORKS, String.class, value, value);
+    }
+
     Builder<String> levels(String name, String value) {
         return new Builder<>(name, OptionType.LEVELS, String.class, value, value);
     }

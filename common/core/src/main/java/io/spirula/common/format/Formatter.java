@@ -1,26 +1,33 @@
 package io.spirula.common.format;
 
+import io.spirula.crush.DumpFormatter;
 import java.util.function.Consumer;
 
 /**
  * Writes structured output, such as JSON, value by value. Every value has a name; formats that do not name the elements
  * of arrays omit it. Ceph: Formatter (common/Formatter.h).
  */
-public interface Formatter {
+public interface Formatter extends DumpFormatter {
+    @Override
     Formatter openObject(String name);
 
+    @Override
     Formatter openArray(String name);
 
     /** Ends the innermost open object or array. */
+    @Override
     Formatter close();
 
+    @Override
     Formatter put(String name, String value);
 
+    @Override
     Formatter put(String name, long value);
 
     Formatter put(String name, boolean value);
 
     /** Writes a floating point number with enough digits to be read back exactly. */
+    @Override
     Formatter put(String name, double value);
 
     /** Writes an unsigned 64-bit number, given as its bits. */

@@ -98,7 +98,7 @@ public final class OsdTree {
 
     /** Writes the fields of a CRUSH node that all dumps of the OSD tree have in common. */
     public static void dumpFields(OsdMap map, CrushTree.Node node, Formatter f) {
-        CrushTree.dumpFields(map.crushMap(), node, pool -> weightSetName(map, pool), new CrushDumpFormatterAdapter(f));
+        CrushTree.dumpFields(map.crushMap(), node, pool -> weightSetName(map, pool), f);
     }
 
     /** Returns the name of a weight set: the name of its pool, or {@code (compat)}. */

@@ -49,11 +49,11 @@ public record EntityAddr(Kind kind, int nonce, String host, int port) implements
     private static final int AF_INET6 = 10;
 
     public static EntityAddr msgr2(InetSocketAddress address, int nonce) {
-        return new EntityAddr(Kind.MSGR2, nonce, IpAddressFormat.of(address.getAddress()), address.getPort());
+        return new EntityAddr(Kind.MSGR2, nonce, text(address.getAddress()), address.getPort());
     }
 
     public static EntityAddr msgr2(String literalHost, int port, int nonce) {
-        return new EntityAddr(Kind.MSGR2, nonce, IpAddressFormat.of(literal(literalHost)), port);
+        return new EntityAddr(Kind.MSGR2, nonce, text(literal(literalHost)), port);
     }
 
     public boolean isBlank() {
@@ -139,10 +139,27 @@ public record EntityAddr(Kind kind, int nonce, String host, int port) implements
 
     private static String text(byte[] ip) {
         try {
-            return IpAddressFormat.of(InetAddress.getByAddress(ip));
+            return text(InetAddress.getByAddress(ip));
         } catch (UnknownHostException e) {
             throw new MalformedInput("an address of " + ip.length + " bytes", e);
         }
+    }
+
+    /** Formats an address as {@code inet_ntop} does, without the longest run of zeros in IPv6: {@code fd00::1}. */
+    private static String text(InetAddress address) {
+        String full = address.getHostAddress();
+        if (address instanceof Inet4Address) {
+            return full;
+        }
+        int zone = full.contains("%") ? full.indexOf('%') : full.length();
+        String groups = ":" + full.substring(0, zone) + ":";
+        for (int zeros = 8; zeros > 1; zeros--) { // A single zero is not omitted.
+            int at = groups.indexOf(":0".repeat(zeros) + ":");
+            if (at >= 0) {
+                return full.substring(0, Math.max(0, at - 1)) + "::" + full.substring(Math.min(zone, at + 2 * zeros));
+            }
+        }
+        return full;
     }
 
     private static InetAddress literal(String host) {

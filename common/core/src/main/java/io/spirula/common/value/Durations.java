@@ -35,6 +35,11 @@ public final class Durations {
         return new Quantity(text, units[0], "").times(1);
     }
 
+    /** Parses a duration that must be a whole number of seconds. */
+    public static long wholeSeconds(String text) {
+        return whole(text, Duration.ofSeconds(1));
+    }
+
     /** Parses a number of seconds, which may have an exponent or be negative, or a duration with a unit. */
     public static double realSeconds(String text) {
         return Numbers.isPlain(text)

@@ -62,6 +62,15 @@ class KeyringTest {
     }
 
     @Test
+    void quotedCapsMayBeContinuedAndANameKeepsItsBackslash() {
+        Keyring keyring =
+                Keyring.parse("[client.a\\b]\n caps osd = \"allow \\\n   r\"\n caps mon = allow command \"osd ls\"");
+        assertThat(auth(keyring, "client.a\\b").caps())
+                .containsEntry("osd", "allow r")
+                .containsEntry("mon", "allow command \"osd ls\"");
+    }
+
+    @Test
     void continuedLinesCountForTheLineNumber() {
         assertThatThrownBy(() -> Keyring.parse("[client.x]\ncaps mon = " + "a\\\n".repeat(200_000) + "a\nwrong"))
                 .hasMessageStartingWith("line 200003: ");

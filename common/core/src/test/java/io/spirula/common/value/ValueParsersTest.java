@@ -3,7 +3,6 @@ package io.spirula.common.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -21,7 +20,7 @@ class ValueParsersTest {
             Map.entry("count", Numbers::count),
             Map.entry("real", Numbers::real),
             Map.entry("duration", Durations::parse),
-            Map.entry("seconds", text -> Durations.whole(text, Duration.ofSeconds(1))),
+            Map.entry("seconds", Durations::wholeSeconds),
             Map.entry("realSeconds", Durations::realSeconds),
             Map.entry("time", Times::parse),
             Map.entry("boolean", Booleans::parse),

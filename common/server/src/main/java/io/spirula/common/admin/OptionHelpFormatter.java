@@ -76,7 +76,7 @@ public final class OptionHelpFormatter {
             case BOOL -> value.equals("true");
             case INT, UINT -> Json.raw(value);
             case FLOAT -> Double.valueOf(value);
-            case STR, SIZE, SECS, MILLISECS, ADDR, ADDRVEC, UUID, LEVELS -> value;
+            case STR, SIZE, SECS, MILLISECS, ADDR, ADDRVEC, UUID, NETWORKS, LEVELS -> value;
         };
     }
 

@@ -4,7 +4,6 @@ import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.format.TimeFormats;
-import io.spirula.common.maps.CrushDumpFormatterAdapter;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.message.mon.LogEntry;
@@ -24,14 +23,9 @@ public final class ClusterMapJson {
         return Json.written(f -> f.object("", () -> members.accept(f)));
     }
 
-    /** Runs a callback against a JSON formatter, and returns its output as a raw JSON value. */
-    public static Object written(Consumer<Formatter> value) {
-        return Json.written(value);
-    }
-
     /** Returns a part of {@code ceph osd crush dump} as a JSON object. {@code part} selects what is dumped. */
     public static Object crushMap(CrushMap map, Consumer<CrushDump> part) {
-        return dumped(f -> part.accept(new CrushDump(map, new CrushDumpFormatterAdapter(f))));
+        return dumped(f -> part.accept(new CrushDump(map, f)));
     }
 
     /** Writes the JSON fields of a pool that Ceph 20 has added to {@code osd dump}, except for {@code read_balance}. */

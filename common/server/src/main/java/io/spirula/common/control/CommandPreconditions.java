@@ -3,6 +3,8 @@ package io.spirula.common.control;
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.types.Errno;
+import io.spirula.common.value.InvalidValueException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,5 +44,21 @@ public final class CommandPreconditions {
             throw new CommandException(Errno.EINVAL, text);
         }
         return found;
+    }
+
+    /** Applies a parser of {@code io.spirula.common.value}. An invalid text fails with EINVAL, after {@code what}. */
+    public static <T> T parsed(String what, String text, Function<String, T> parser) {
+        try {
+            return parser.apply(text);
+        } catch (InvalidValueException e) {
+            throw new CommandException(Errno.EINVAL, what + ": " + e.getMessage());
+        }
+    }
+
+    /** Returns Ceph's reason why a text is not an integer of the wanted size. Source: common/strtol.cc. */
+    public static String whyNoInteger(String text) {
+        return text.matches("[+-]?\\d+")
+                ? "The option value '" + text + "' seems to be invalid"
+                : "Expected option value to be integer, got '" + text + "'";
     }
 }

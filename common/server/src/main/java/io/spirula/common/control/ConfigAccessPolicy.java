@@ -39,7 +39,7 @@ public final class ConfigAccessPolicy {
                 && !VITAL.matcher(name).matches()
                 && switch (option.type()) {
                     case BOOL, INT, UINT, FLOAT, SIZE, SECS, MILLISECS, LEVELS -> true;
-                    case STR, ADDR, ADDRVEC, UUID -> !option.permitted().isEmpty();
+                    case STR, ADDR, ADDRVEC, UUID, NETWORKS -> !option.permitted().isEmpty();
                 };
     }
 

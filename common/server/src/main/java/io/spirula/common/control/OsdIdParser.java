@@ -1,5 +1,7 @@
 package io.spirula.common.control;
 
+import static io.spirula.common.control.CommandPreconditions.whyNoInteger;
+
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.maps.OsdMap;
@@ -60,12 +62,7 @@ public final class OsdIdParser {
         try {
             return Integer.parseInt(number);
         } catch (NumberFormatException e) {
-            throw new CommandException(
-                    Errno.EINVAL,
-                    (number.matches("\\d+")
-                                    ? "The option value '" + number + "' seems to be invalid"
-                                    : "Expected option value to be integer, got '" + number + "'")
-                            + "invalid osd id-1");
+            throw new CommandException(Errno.EINVAL, whyNoInteger(number) + "invalid osd id-1");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.spirula.mgr.volumes.client;
 
+import io.spirula.common.control.CommandOutputFormats;
 import static io.spirula.common.control.CommandPreconditions.orMissing;
 
 import io.spirula.common.command.CommandException;
@@ -218,7 +219,7 @@ record VolumeDirectoryTree(
                             + "' would be lesser than the current used size '" + used + "'");
         }
         directory.setAttribute("ceph.quota.max_bytes", Long.toString(size));
-        return json(List.of(
+        return CommandOutputFormats.indented(List.of(
                 Json.object().put("bytes_used", used),
                 Json.object().put("bytes_quota", size),
                 Json.object().put("bytes_pcent", percent(used, size))));
@@ -248,21 +249,10 @@ record VolumeDirectoryTree(
     }
 
     static CommandHandlerResult names(List<String> names) {
-        return json(Json.list(names, name -> Json.object().put("name", name)));
+        return CommandOutputFormats.indented(Json.list(names, name -> Json.object().put("name", name)));
     }
 
-    static CommandHandlerResult object(SortedMap<String, ?> members) {
-        Json json = Json.object();
-        members.forEach(json::put);
-        return json(json);
-    }
-
-    /**
-     * Returns a command result with the value as indented JSON. Like Ceph's module volumes, ignores the requested
-     * output format.
-     */
-    private static CommandHandlerResult json(Object value) {
-        return CommandHandlerResult.output(Json.render(value, "json-pretty"));
+    static CommandHandlerResult object(SortedMap<String, ?> members) { return CommandOutputFormats.indented(CommandOutputFormats.object(members));
     }
 
     static CommandHandlerResult line(String text) {
