@@ -187,9 +187,8 @@ public record GatewayMetadataBackup(List<Entry> entries) {
         return gateway.buckets()
                 .usage(bucket)
                 .thenApply(usage -> true)
-                .exceptionallyCompose(FutureFailures.on(StoreException.Damaged.class, () -> completedFuture(true)))
-                .exceptionallyCompose(
-                        FutureFailures.on(StoreException.TableOrBlobNotFound.class, () -> completedFuture(false)));
+                .exceptionallyCompose(FutureFailures.orElse(StoreException.Damaged.class, true))
+                .exceptionallyCompose(FutureFailures.orElse(StoreException.TableOrBlobNotFound.class, false));
     }
 
     /**

@@ -145,8 +145,7 @@ public record BacktraceKeepingTable(ClaimRevokingTable table, BacktraceStore bac
                             backtraces.markPending(anchor, mark))
                     : backtraces
                             .markPending(anchor, mark)
-                            .exceptionallyCompose(FutureFailures.on(
-                                    StoreException.Damaged.class, () -> CompletableFuture.completedFuture(false)));
+                            .exceptionallyCompose(FutureFailures.orElse(StoreException.Damaged.class, false));
         }
 
         /** Records the outcome of a change that was committed. */

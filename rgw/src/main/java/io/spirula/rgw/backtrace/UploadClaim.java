@@ -69,7 +69,6 @@ public record UploadClaim(BlobAddress blob, boolean isRevoked) {
         var removal = new StoreRepair.AttributeChange(
                 Map.of(Backtrace.REVISION, Backtrace.SET), Map.of(), List.of(Backtrace.REVISION));
         return driver.changeAttributes(blob.place(), blob.id(), removal)
-                .exceptionallyCompose(FutureFailures.on(
-                        StoreException.Damaged.class, () -> CompletableFuture.completedFuture(false)));
+                .exceptionallyCompose(FutureFailures.orElse(StoreException.Damaged.class, false));
     }
 }

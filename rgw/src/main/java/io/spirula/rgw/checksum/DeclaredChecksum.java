@@ -87,7 +87,7 @@ public record DeclaredChecksum(
     }
 
     /** Returns the bytes that base64 stands for; null if it is malformed or has not {@code size} bytes. */
-    static @Nullable Bytes decoded(String base64, int size) {
+    public static @Nullable Bytes decoded(String base64, int size) {
         try {
             byte[] bytes = Base64.getDecoder().decode(base64.strip());
             return bytes.length == size ? Bytes.wrap(bytes) : null;

@@ -31,7 +31,6 @@ import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.store.StoreException;
-import java.io.IOException;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
@@ -221,14 +220,10 @@ public final class GatewayConsole implements BlockingHttpPort.Handler, AutoClose
         if (body.length > LOGIN_BYTES_MAX) {
             return null;
         }
-        try {
-            JsonNode form = Jackson.mapper().readTree(body);
-            var key = new AwsCredentials(
-                    form.path("username").asText(""), form.path("password").asText(""));
-            return key.accessKey().isEmpty() || key.secretKey().isEmpty() ? null : key;
-        } catch (IOException e) {
-            return null;
-        }
+        JsonNode form = Jackson.treeOrMissing(new String(body, UTF_8));
+        var key = new AwsCredentials(
+                form.path("username").asText(""), form.path("password").asText(""));
+        return key.accessKey().isEmpty() || key.secretKey().isEmpty() ? null : key;
     }
 
     /** Opens a session for a user who has proved to own credentials, and returns the value of the header Set-Cookie. */

@@ -145,7 +145,7 @@ public final class KmsKeyCache {
                 return completedFuture(fresh);
             }
             return decrypt(new Slot(master, old.key.ciphertext), old.createdNanos, nowNanos)
-                    .exceptionallyCompose(FutureFailures.on(KmsException.class, () -> completedFuture(fresh)));
+                    .exceptionallyCompose(FutureFailures.orElse(KmsException.class, fresh));
         });
     }
 

@@ -99,15 +99,14 @@ public record FrontendEndpoint(
         String host = address.getAddress() == null || address.getAddress().isAnyLocalAddress()
                 ? "127.0.0.1"
                 : address.getHostString();
-        return (certificates == null ? "http://" : "https://") + host + ":" + port;
+        return (certificates == null ? "http://" : "https://") + new HostPort(host, port);
     }
 
     /** Returns the URL of a port at the endpoint's address for the manager, which knows the address of this host. */
     String reportedUrl(int port) {
         InetAddress ip = address.getAddress();
         String host = ip == null || ip.isAnyLocalAddress() ? GatewayStatusKeys.ANY_HOST : address.getHostString();
-        return (certificates == null ? "http://" : "https://") + (host.contains(":") ? "[" + host + "]" : host) + ":"
-                + port;
+        return (certificates == null ? "http://" : "https://") + new HostPort(host, port);
     }
 
     private static int port(String text, String option) {

@@ -189,8 +189,7 @@ public final class BlobMover {
         int length = (int) Math.min(from.pieceBytes(), from.length() - offset);
         return store.blobs(from.place())
                 .read(from.id(), piece, 0, length)
-                .exceptionallyCompose(FutureFailures.on(
-                        StoreException.TableOrBlobNotFound.class, () -> CompletableFuture.completedFuture(Bytes.EMPTY)))
+                .exceptionallyCompose(FutureFailures.orElse(StoreException.TableOrBlobNotFound.class, Bytes.EMPTY))
                 .thenCompose(data -> {
                     if (isComplete && data.size() != length) {
                         throw new StoreException.Damaged(

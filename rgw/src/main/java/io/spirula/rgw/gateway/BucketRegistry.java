@@ -18,6 +18,7 @@ import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.Summarized;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.stream.DeferredFailure;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -342,8 +343,7 @@ public final class BucketRegistry {
     /** Counts a missing or damaged index as empty, because it must not fail uploads of other keys. */
     private static CompletableFuture<StorageUsage> usageIfKnown(CompletableFuture<Map<String, Long>> counters) {
         return counters.thenApply(StorageUsage::of)
-                .exceptionallyCompose(FutureFailures.on(
-                        StoreException.Damaged.class, () -> CompletableFuture.completedFuture(StorageUsage.NONE)))
+                .exceptionallyCompose(FutureFailures.orElse(StoreException.Damaged.class, StorageUsage.NONE))
                 .exceptionally(ifRemoved(StorageUsage.NONE));
     }
 
@@ -421,14 +421,11 @@ public final class BucketRegistry {
     private static CompletableFuture<Void> eachPage(
             Function<@Nullable Bucket, CompletableFuture<List<Bucket>>> next,
             Function<Bucket, ? extends CompletableFuture<?>> action) {
-        CompletableFuture<Void> result = new CompletableFuture<>();
-        Function<Bucket, CompletableFuture<?>> attempt =
-                bucket -> FutureFailures.attempt(() -> action.apply(bucket).thenApply(x -> true))
-                        .exceptionally(error -> isRemoved(error) || result.completeExceptionally(Futures.cause(error)));
-        return AsyncLoop.pages(next, page -> AsyncLoop.each(page, attempt)).thenCompose(x -> {
-            result.complete(null);
-            return result;
-        });
+        DeferredFailure failure = new DeferredFailure();
+        Function<Bucket, CompletableFuture<?>> attempt = bucket -> failure.run(
+                () -> FutureFailures.attempt(() -> action.apply(bucket).thenApply(x -> true))
+                        .exceptionally(ifRemoved(true)));
+        return failure.after(AsyncLoop.pages(next, page -> AsyncLoop.each(page, attempt)));
     }
 
     /** Returns up to {@code max} buckets after the one with this tenant and name, in order. */

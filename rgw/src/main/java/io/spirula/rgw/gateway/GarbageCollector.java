@@ -3,7 +3,6 @@ package io.spirula.rgw.gateway;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.ClockGuard;
-import io.spirula.common.env.Futures;
 import io.spirula.common.store.LruMap;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
@@ -25,6 +24,7 @@ import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreRepair;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.stream.DeferredFailure;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -129,14 +129,14 @@ public record GarbageCollector(
                                                     .thenApply(x -> Optional.ofNullable(from.after(page)))))
                     .thenApply(x -> true)
                     // A lost shard lists no garbage.
-                    .exceptionallyCompose(FutureFailures.on(
-                            StoreException.Damaged.class, () -> CompletableFuture.completedFuture(false)))
+                    .exceptionallyCompose(FutureFailures.orElse(StoreException.Damaged.class, false))
                     .exceptionally(BucketRegistry.ifRemoved(false));
         };
-        CompletableFuture<Void> result = new CompletableFuture<>();
-        return AsyncLoop.each(
-                        downloads.rowsOpenFor(postponePeriod(delay)), CONCURRENT, deferringFailure(result, postpone))
-                .thenCompose(x -> end(result));
+        DeferredFailure failure = new DeferredFailure();
+        return failure.after(AsyncLoop.each(
+                downloads.rowsOpenFor(postponePeriod(delay)),
+                CONCURRENT,
+                row -> failure.run(() -> postpone.apply(row))));
     }
 
     private CompletableFuture<Boolean> postpone(Row row, Table.Entry entry, Instant due) {
@@ -165,8 +165,7 @@ public record GarbageCollector(
     private CompletableFuture<Void> dropIndex(Bucket bucket) {
         return new ObjectChangeLog(store.table(bucket.table()))
                 .hasEvents()
-                .exceptionallyCompose(
-                        FutureFailures.on(StoreException.Damaged.class, () -> CompletableFuture.completedFuture(false)))
+                .exceptionallyCompose(FutureFailures.orElse(StoreException.Damaged.class, false))
                 .exceptionally(BucketRegistry.ifRemoved(false))
                 .thenCompose(waits -> waits
                         ? CompletableFuture.allOf()
@@ -213,22 +212,11 @@ public record GarbageCollector(
      */
     private static CompletableFuture<Void> each(
             IntactShardScan scan, TableSection section, Function<Table.Entry, CompletableFuture<Void>> action) {
-        CompletableFuture<Void> result = new CompletableFuture<>();
-        return scan.eachPage(section, PAGE, page -> AsyncLoop.each(page, CONCURRENT, deferringFailure(result, action)))
-                .thenCompose(x -> end(result));
-    }
-
-    /** Returns an action that always succeeds, and passes the first failure of {@code action} to {@code result}. */
-    private static <T> Function<T, CompletableFuture<?>> deferringFailure(
-            CompletableFuture<Void> result, Function<T, ? extends CompletableFuture<?>> action) {
-        return item -> FutureFailures.attempt(() -> action.apply(item).thenApply(x -> true))
-                .exceptionally(error -> result.completeExceptionally(Futures.cause(error)));
-    }
-
-    /** Completes a result unless it has failed, and returns it. */
-    private static CompletableFuture<Void> end(CompletableFuture<Void> result) {
-        result.complete(null);
-        return result;
+        DeferredFailure failure = new DeferredFailure();
+        return failure.after(scan.eachPage(
+                section,
+                PAGE,
+                page -> AsyncLoop.each(page, CONCURRENT, entry -> failure.run(() -> action.apply(entry)))));
     }
 
     /**

@@ -407,8 +407,7 @@ public final class GatewayStorageLayer {
     public CompletableFuture<Void> checkPool(String pool) {
         return store.blobs(StorageClassPlacement.placeOfPool(pool))
                 .read(names.unique(), 0, 0, 1)
-                .exceptionallyCompose(FutureFailures.on(
-                        StoreException.TableOrBlobNotFound.class, () -> CompletableFuture.completedFuture(Bytes.EMPTY)))
+                .exceptionallyCompose(FutureFailures.orElse(StoreException.TableOrBlobNotFound.class, Bytes.EMPTY))
                 .thenAccept(x -> {});
     }
 

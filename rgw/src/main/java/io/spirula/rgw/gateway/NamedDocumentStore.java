@@ -1,14 +1,17 @@
 package io.spirula.rgw.gateway;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +71,22 @@ public record NamedDocumentStore(Table table) {
                             .forEach(e -> found.put(e.column().utf8(), e.value().utf8()));
                     return found;
                 });
+    }
+
+    /** Passes the documents with names above {@code after} to a visitor page by page, as long as it returns true. */
+    public CompletableFuture<Void> eachPage(
+            String kind,
+            String after,
+            int max,
+            Function<SequencedMap<String, String>, CompletableFuture<Boolean>> visitor) {
+        return AsyncLoop.follow(
+                after,
+                last -> list(kind, last, max)
+                        .thenCompose(page -> page.isEmpty()
+                                ? CompletableFuture.completedFuture(Optional.empty())
+                                : visitor.apply(page)
+                                        .thenApply(goesOn -> Optional.ofNullable(
+                                                goesOn ? page.lastEntry().getKey() : null))));
     }
 
     private static Bytes row(String kind) {

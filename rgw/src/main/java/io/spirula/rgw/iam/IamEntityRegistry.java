@@ -1,7 +1,5 @@
 package io.spirula.rgw.iam;
 
-import io.spirula.common.stream.AsyncLoop;
-import io.spirula.common.stream.LoopStep;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.NamedDocumentStore;
 import io.spirula.rgw.gateway.NamedDocumentStore.Edit;
@@ -97,20 +95,17 @@ public record IamEntityRegistry<T extends IamEntityRegistry.IamEntity>(
     public <S> CompletableFuture<List<S>> list(String owner, Function<T, S> summary) {
         String prefix = KEY + owner + "/";
         List<S> found = new ArrayList<>();
-        return AsyncLoop.iterate(
-                prefix,
-                after -> settings.list(kind, after, PAGE).thenCompose(page -> {
+        return settings.eachPage(kind, prefix, PAGE, page -> {
                     List<String> ids = page.entrySet().stream()
                             .filter(e -> e.getKey().startsWith(prefix))
                             .map(e -> e.getValue())
                             .toList();
                     return findAll(ids).thenApply(some -> {
                         some.stream().map(summary).forEach(found::add);
-                        return ids.isEmpty()
-                                ? LoopStep.last(found)
-                                : LoopStep.next(page.lastEntry().getKey());
+                        return !ids.isEmpty();
                     });
-                }));
+                })
+                .thenApply(x -> found);
     }
 
     /** Restores an IAM entity from a backup entry, unless its ID or key is taken. Returns whether it was stored. */

@@ -322,8 +322,6 @@ final class BucketLifecyclePass {
      * pass retries it.
      */
     private static CompletableFuture<Void> unlessRefused(Supplier<CompletableFuture<?>> change) {
-        return change.get()
-                .thenAccept(x -> {})
-                .exceptionallyCompose(FutureFailures.on(S3Exception.class, CompletableFuture::allOf));
+        return change.get().thenAccept(x -> {}).exceptionallyCompose(FutureFailures.ignoring(S3Exception.class));
     }
 }

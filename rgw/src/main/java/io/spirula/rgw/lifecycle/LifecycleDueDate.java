@@ -1,13 +1,11 @@
 package io.spirula.rgw.lifecycle;
 
+import io.spirula.common.value.InvalidValueException;
+import io.spirula.common.value.Times;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.xml.XmlElement;
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalDate;
-import java.time.OffsetDateTime;
-import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -61,15 +59,11 @@ record LifecycleDueDate(int days, @Nullable Instant date) {
 
     private static Instant midnight(String text) {
         try {
-            Instant date = text.contains("T")
-                    ? OffsetDateTime.parse(text)
-                            .withOffsetSameInstant(ZoneOffset.UTC)
-                            .toInstant()
-                    : LocalDate.parse(text).atStartOfDay(ZoneOffset.UTC).toInstant();
+            Instant date = Times.parseStrictly(text);
             if (date.equals(date.truncatedTo(ChronoUnit.DAYS))) {
                 return date;
             }
-        } catch (DateTimeException e) {
+        } catch (InvalidValueException e) {
             throw XmlElement.malformed("'" + text + "' is not a date in ISO 8601.");
         }
         throw S3Error.INVALID_ARGUMENT.exception("A date must be at midnight in UTC.");

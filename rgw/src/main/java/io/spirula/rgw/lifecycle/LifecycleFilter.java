@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The filter of a lifecycle rule. An object matches if all conditions hold.
@@ -58,8 +57,8 @@ record LifecycleFilter(Bytes prefix, Map<String, String> tags, long above, long 
                 S3Error.INVALID_REQUEST.throwIf(
                         other != null && !other.equals(tag.exact("Value")), "No object has two values for one tag.");
             }
-            above = Math.max(above, size(source.value("ObjectSizeGreaterThan"), -1));
-            below = Math.min(below, size(source.value("ObjectSizeLessThan"), Long.MAX_VALUE));
+            above = Math.max(above, source.number("ObjectSizeGreaterThan", 18, -1));
+            below = Math.min(below, source.number("ObjectSizeLessThan", 18, Long.MAX_VALUE));
         }
         String longest = "";
         for (String next : prefixes) {
@@ -69,15 +68,5 @@ record LifecycleFilter(Bytes prefix, Map<String, String> tags, long above, long 
             longest = next.length() > longest.length() ? next : longest;
         }
         return new LifecycleFilter(Bytes.of(longest), tags, above, below);
-    }
-
-    private static long size(@Nullable String text, long otherwise) {
-        if (text == null) {
-            return otherwise;
-        }
-        if (!text.matches("[0-9]{1,18}")) {
-            throw XmlElement.malformed("'" + text + "' is not a size in bytes.");
-        }
-        return Long.parseLong(text);
     }
 }

@@ -102,8 +102,7 @@ record MisplacedDataScan(
         }
         BucketObjects objects = gateway.objects(bucket);
         return objects.parts(entry.row(), version)
-                .exceptionallyCompose(
-                        FutureFailures.on(VersionReplacedException.class, () -> completedFuture(List.of())))
+                .exceptionallyCompose(FutureFailures.orElse(VersionReplacedException.class, List.of()))
                 .thenApply(parts -> ifMisplaced(
                         "version " + version.id(),
                         entry.row(),

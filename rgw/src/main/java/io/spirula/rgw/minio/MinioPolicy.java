@@ -1,8 +1,6 @@
 package io.spirula.rgw.minio;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -26,10 +24,7 @@ public record MinioPolicy(String document, List<String> losses) {
     public static final String DENY_ALL =
             "{\"Version\":\"2012-10-17\",\"Statement\":[{\"Effect\":\"Deny\",\"Action\":\"s3:*\",\"Resource\":\"*\"}]}";
 
-    private static final ObjectReader JSON = Jackson.mapper()
-            .readerFor(JsonNode.class)
-            .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    private static final ObjectReader JSON = Jackson.strictReader();
 
     /** Bounds the work of a translation. The gateway would refuse the result of a longer policy anyway. */
     private static final int MAX_CHARS = 64 << 10;
@@ -59,7 +54,7 @@ public record MinioPolicy(String document, List<String> losses) {
      */
     public static String withoutNamedUsers(String text) {
         ObjectNode policy = parse(text);
-        List<JsonNode> all = members(policy.path("Statement"));
+        List<JsonNode> all = Jackson.asList(policy.path("Statement"));
         List<JsonNode> kept = all.stream().filter(MinioPolicy::isForEveryone).toList();
         policy.putArray("Statement").addAll(kept);
         return kept.isEmpty() ? "" : kept.size() == all.size() ? text : policy.toString();
@@ -67,7 +62,7 @@ public record MinioPolicy(String document, List<String> losses) {
 
     /** Returns whether a bucket policy has a Deny for everyone, which {@link #ofBucket} limits to anonymous clients. */
     public static boolean deniesEveryone(String text) {
-        return members(parse(text).path("Statement")).stream()
+        return Jackson.asList(parse(text).path("Statement")).stream()
                 .anyMatch(statement -> statement.path("Effect").asText().equals("Deny") && isForEveryone(statement));
     }
 
@@ -76,7 +71,7 @@ public record MinioPolicy(String document, List<String> losses) {
         ObjectNode result = JsonNodeFactory.instance.objectNode().put("Version", "2012-10-17");
         ArrayNode statements = result.putArray("Statement");
         Set<String> losses = new LinkedHashSet<>();
-        for (JsonNode statement : members(source.path("Statement"))) {
+        for (JsonNode statement : Jackson.asList(source.path("Statement"))) {
             if (ofUsers || isForEveryone(statement)) {
                 new MinioStatement(statement, ofUsers, losses::add).translate().forEach(statements::add);
             } else {
@@ -119,15 +114,9 @@ public record MinioPolicy(String document, List<String> losses) {
                         names.contains(name), "The policy has the unknown field " + name + "."));
     }
 
-    private static List<JsonNode> members(JsonNode node) {
-        return node.isMissingNode() || node.isNull()
-                ? List.of()
-                : node.isArray() ? node.valueStream().toList() : List.of(node);
-    }
-
     /** Returns the values of an element that has none, one or several. */
     static List<String> texts(JsonNode node) {
-        List<JsonNode> members = members(node);
+        List<JsonNode> members = Jackson.asList(node);
         S3Error.MALFORMED_POLICY.throwUnless(
                 members.stream().allMatch(JsonNode::isValueNode), "The policy has an object in place of a value.");
         return members.stream().map(JsonNode::asText).distinct().sorted().toList();

@@ -1,7 +1,6 @@
 package io.spirula.rgw.notification;
 
 import io.spirula.common.stream.AsyncLoop;
-import io.spirula.common.stream.LoopStep;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketRegistry;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
@@ -12,8 +11,6 @@ import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.policy.Arn;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -90,19 +87,16 @@ public record TopicRegistry(NamedDocumentStore settings) {
     public CompletableFuture<List<Topic>> list(String tenant, String after, int max) {
         List<Topic> found = new ArrayList<>();
         String prefix = tenant + "/";
-        return AsyncLoop.iterate(
-                prefix + after,
-                last -> settings.list(KIND, last, max).thenApply(page -> {
+        return settings.eachPage(KIND, prefix + after, max, page -> {
                     page.forEach((key, document) -> {
                         if (key.startsWith(prefix) && found.size() < max) {
                             found.add(Topic.of(arn(tenant, key.substring(prefix.length())), document));
                         }
                     });
-                    boolean more = found.size() < max
-                            && !page.isEmpty()
-                            && page.lastEntry().getKey().startsWith(prefix);
-                    return more ? LoopStep.next(page.lastEntry().getKey()) : LoopStep.last(found);
-                }));
+                    return CompletableFuture.completedFuture(
+                            found.size() < max && page.lastEntry().getKey().startsWith(prefix));
+                })
+                .thenApply(x -> found);
     }
 
     /**
@@ -131,14 +125,13 @@ public record TopicRegistry(NamedDocumentStore settings) {
 
     /** Searches all tenants, because a user can create topics in the tenant of a role. */
     private CompletableFuture<Void> removeTopics(User owner) {
-        return AsyncLoop.follow(
+        return settings.eachPage(
+                KIND,
                 "",
-                after -> settings.list(KIND, after, PAGE)
-                        .thenCompose(page -> AsyncLoop.each(
-                                        page.entrySet(),
-                                        entry -> removeIfOwned(entry.getKey(), entry.getValue(), owner.id()))
-                                .thenApply(x ->
-                                        Optional.ofNullable(page.lastEntry()).map(Map.Entry::getKey))));
+                PAGE,
+                page -> AsyncLoop.each(
+                                page.entrySet(), entry -> removeIfOwned(entry.getKey(), entry.getValue(), owner.id()))
+                        .thenApply(x -> true));
     }
 
     private CompletableFuture<Void> removeIfOwned(String key, String document, String owner) {

@@ -94,8 +94,7 @@ public record PackStore(GatewayStore store) {
                 .exceptionallyCompose(error -> Futures.cause(error) instanceof StoreException.Damaged
                         ? directoryIfShrunk(pack, error)
                         : CompletableFuture.failedFuture(error))
-                .exceptionallyCompose(
-                        FutureFailures.on(StoreException.TableOrBlobNotFound.class, () -> completedFuture(List.of())));
+                .exceptionallyCompose(FutureFailures.orElse(StoreException.TableOrBlobNotFound.class, List.of()));
     }
 
     private CompletableFuture<List<PackEntry>> directoryIfShrunk(PackState pack, Throwable damage) {
@@ -172,10 +171,9 @@ public record PackStore(GatewayStore store) {
     }
 
     private static <T> CompletableFuture<Optional<T>> unlessLost(CompletableFuture<Optional<T>> read) {
-        return read.exceptionallyCompose(
-                        FutureFailures.on(StoreException.Damaged.class, () -> completedFuture(Optional.empty())))
-                .exceptionallyCompose(FutureFailures.on(
-                        StoreException.TableOrBlobNotFound.class, () -> completedFuture(Optional.empty())));
+        return read.exceptionallyCompose(FutureFailures.orElse(StoreException.Damaged.class, Optional.empty()))
+                .exceptionallyCompose(
+                        FutureFailures.orElse(StoreException.TableOrBlobNotFound.class, Optional.empty()));
     }
 
     /** Records the slots to which a move has pointed the index. */

@@ -93,7 +93,7 @@ final class MoveCompletion {
     private CompletableFuture<Boolean> vacate(BlobAddress origin, BitSet slots, String name) {
         return bucket.packs()
                 .markDead(origin, slots, name)
-                .exceptionallyCompose(FutureFailures.on(StoreException.Damaged.class, () -> completedFuture(false)));
+                .exceptionallyCompose(FutureFailures.orElse(StoreException.Damaged.class, false));
     }
 
     /**

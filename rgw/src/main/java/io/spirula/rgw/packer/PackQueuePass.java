@@ -2,12 +2,11 @@ package io.spirula.rgw.packer;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.spirula.common.env.Futures;
 import io.spirula.common.stream.AsyncLoop;
-import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.backtrace.BlobAddress;
 import io.spirula.rgw.pack.PackTask;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.stream.DeferredFailure;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,7 +16,6 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Works through the due tasks of one bucket. Continues after the failure of a task, and then fails at the end. */
@@ -31,7 +29,9 @@ final class PackQueuePass {
     private final BucketPacks bucket;
     private final boolean evenIfNotDue;
     private final Instant start;
-    private final CompletableFuture<Void> result = new CompletableFuture<>();
+
+    /** A task that fails stays in the queue, and is tried again when its lease has ended. */
+    private final DeferredFailure failure = new DeferredFailure();
 
     /** The leased tasks of the present page, by the ids of their packs. */
     private final Map<String, List<PackTask>> leased = new TreeMap<>();
@@ -49,18 +49,14 @@ final class PackQueuePass {
     }
 
     CompletableFuture<Void> run() {
-        return PackTask.FIRST
+        return failure.after(PackTask.FIRST
                 .eachPageWhile(
                         bucket.index(),
                         PAGE,
                         entry -> evenIfNotDue || !PackTask.of(entry).due().isAfter(start),
                         this::runPage)
                 .thenCompose(
-                        unused -> evenIfNotDue || !bucket.isAnyPoolFull() ? CompletableFuture.allOf() : eraseEarly())
-                .thenCompose(unused -> {
-                    result.complete(null);
-                    return result;
-                });
+                        unused -> evenIfNotDue || !bucket.isAnyPoolFull() ? CompletableFuture.allOf() : eraseEarly()));
     }
 
     private CompletableFuture<Void> runPage(List<Table.Entry> page) {
@@ -83,18 +79,12 @@ final class PackQueuePass {
                                         .limit(Math.min(PARALLEL, left.size()))
                                         .toList(),
                                 PARALLEL,
-                                tasks -> deferringFailure(() -> inspect(tasks)))
+                                tasks -> failure.run(() -> inspect(tasks)))
                         .thenApply(unused -> !left.isEmpty() && metadataBytes < limit))
                 .thenCompose(unused -> AsyncLoop.each(small, this::mergeUnlessAlone))
                 .thenCompose(unused -> AsyncLoop.each(
                         bucket.settings().inPacks(compactions, PackCompaction::weight),
-                        run -> deferringFailure(() -> compact(run))));
-    }
-
-    /** A task that fails stays in the queue, and is tried again when its lease has ended. */
-    private CompletableFuture<?> deferringFailure(Supplier<CompletableFuture<Void>> task) {
-        return FutureFailures.attempt(task)
-                .handle((unused, error) -> error == null || result.completeExceptionally(Futures.cause(error)));
+                        run -> failure.run(() -> compact(run))));
     }
 
     private CompletableFuture<Void> lease(PackTask task) {

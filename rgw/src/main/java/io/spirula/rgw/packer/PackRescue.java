@@ -91,6 +91,6 @@ final class PackRescue {
                 .thenCompose(state -> state.isEmpty()
                         ? completedFuture(true)
                         : bucket.packs().directory(state.get()).thenApply(entries -> false))
-                .exceptionallyCompose(FutureFailures.on(StoreException.Damaged.class, () -> completedFuture(true)));
+                .exceptionallyCompose(FutureFailures.orElse(StoreException.Damaged.class, true));
     }
 }

@@ -1,15 +1,11 @@
 package io.spirula.rgw.policy;
 
 import io.spirula.common.types.IpNetwork;
+import io.spirula.common.value.Times;
 import io.spirula.rgw.message.EnumLookup;
 import java.math.BigDecimal;
 import java.time.Instant;
-import java.time.LocalDate;
-import java.time.OffsetDateTime;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeParseException;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.Locale;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
@@ -123,9 +119,7 @@ enum ConditionOperator {
     /** Parses a network, or an address as a network of one address. */
     static IpNetwork network(String text) {
         String whole = text.contains("/") ? text : text + (text.contains(":") ? "/128" : "/32");
-        // The JDK would take other texts for host names, and block while it asks for their addresses.
-        boolean literal = whole.charAt(0) == ':' || HexFormat.isHexDigit(whole.charAt(0));
-        IpNetwork network = literal ? IpNetwork.parse(whole) : null;
+        IpNetwork network = IpNetwork.parse(whole);
         if (network == null) {
             throw new IllegalArgumentException("not an IP network");
         }
@@ -177,15 +171,6 @@ enum ConditionOperator {
 
     /** Parses seconds since 1970, a date or a date with a time and a zone. */
     private static Instant instant(String text) {
-        try {
-            if (text.matches("\\d{5,12}")) {
-                return Instant.ofEpochSecond(Long.parseLong(text));
-            }
-            return text.contains("T")
-                    ? OffsetDateTime.parse(text).toInstant()
-                    : LocalDate.parse(text).atStartOfDay(ZoneOffset.UTC).toInstant();
-        } catch (DateTimeParseException e) {
-            throw new IllegalArgumentException("not a date", e);
-        }
+        return text.matches("\\d{5,12}") ? Instant.ofEpochSecond(Long.parseLong(text)) : Times.parseStrictly(text);
     }
 }

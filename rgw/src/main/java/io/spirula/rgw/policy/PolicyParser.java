@@ -1,8 +1,6 @@
 package io.spirula.rgw.policy;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
 import io.spirula.common.json.Jackson;
@@ -46,10 +44,7 @@ final class PolicyParser {
         record OfTopic() implements PolicyType {}
     }
 
-    private static final ObjectReader JSON = Jackson.mapper()
-            .readerFor(JsonNode.class)
-            .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    private static final ObjectReader JSON = Jackson.strictReader();
 
     private static final Set<String> DOCUMENT = Set.of("Version", "Id", "Statement");
     private static final Set<String> STATEMENT = Set.of(
@@ -372,10 +367,11 @@ final class PolicyParser {
 
     /** Returns the members of an array, or the node itself. */
     private List<JsonNode> oneOrMore(JsonNode node, String name) {
-        if (node.isMissingNode() || node.isNull() || node.isArray() && node.isEmpty()) {
+        List<JsonNode> members = Jackson.asList(node);
+        if (members.isEmpty()) {
             throw missing(name);
         }
-        return node.isArray() ? node.valueStream().toList() : List.of(node);
+        return members;
     }
 
     private List<String> texts(JsonNode node, String name) {

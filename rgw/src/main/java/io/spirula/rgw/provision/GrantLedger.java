@@ -2,12 +2,10 @@ package io.spirula.rgw.provision;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import io.spirula.common.json.Jackson;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.AttemptOutcome;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.iam.IamJson;
 import io.spirula.rgw.store.StoreException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -76,14 +74,11 @@ record GrantLedger(GatewayStorageLayer gateway, FileIdentity file) {
     /** Returns what earlier versions of the file have declared, except for these subjects. */
     CompletableFuture<List<Departed>> departed(Set<String> declared) {
         List<Map.Entry<String, String>> files = new ArrayList<>();
-        return AsyncLoop.<Map.Entry<String, String>>pages(
-                        last -> gateway.settings()
-                                .list(KIND, last == null ? "" : last.getKey(), PAGE)
-                                .thenApply(page -> List.copyOf(page.entrySet())),
-                        page -> {
-                            page.forEach(each -> files.add(Map.entry(each.getKey(), parse(each.getValue()).file)));
-                            return CompletableFuture.allOf();
-                        })
+        return gateway.settings()
+                .eachPage(KIND, "", PAGE, page -> {
+                    page.forEach((subject, stored) -> files.add(Map.entry(subject, parse(stored).file)));
+                    return completedFuture(true);
+                })
                 .thenApply(unused -> {
                     Set<String> versions = files.stream()
                             .filter(each -> declared.contains(each.getKey()) && file.hasNameOf(each.getValue()))
@@ -136,24 +131,14 @@ record GrantLedger(GatewayStorageLayer gateway, FileIdentity file) {
                         Entry after = edit.apply(before);
                         CompletableFuture<Boolean> held = Objects.equals(after, stored == null ? null : parse(stored))
                                 ? completedFuture(true)
-                                : gateway.settings().replace(KIND, subject, stored, after == null ? null : text(after));
+                                : gateway.settings()
+                                        .replace(KIND, subject, stored, after == null ? null : IamJson.text(after));
                         return held.thenApply(isDone -> AttemptOutcome.doneIf(isDone, before));
                     }));
         });
     }
 
-    private static String text(Entry entry) {
-        return Jackson.mapper().valueToTree(entry).toString();
-    }
-
     private static Entry parse(String stored) {
-        try {
-            return Jackson.mapper()
-                    .readerFor(Entry.class)
-                    .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                    .readValue(stored);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("the record of what a provisioning file has granted is damaged", e);
-        }
+        return IamJson.parse(stored, Entry.class, "the record of what a provisioning file has granted");
     }
 }

@@ -28,13 +28,6 @@ final class PolicyJson {
 
     /** Returns the statements of a policy, which may have one without a list around it. */
     static List<JsonNode> statements(ObjectNode policy) {
-        JsonNode member = policy.path(STATEMENT);
-        List<JsonNode> statements = new ArrayList<>();
-        if (member.isObject()) {
-            statements.add(member);
-        } else {
-            member.forEach(statements::add);
-        }
-        return statements;
+        return new ArrayList<>(Jackson.asList(policy.path(STATEMENT)));
     }
 }

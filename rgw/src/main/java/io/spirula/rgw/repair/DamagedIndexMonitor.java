@@ -192,8 +192,7 @@ public final class DamagedIndexMonitor {
                 : repair(bucket)
                         .hasReportOfLostEntries()
                         // The shard that would hold the report may be damaged itself.
-                        .exceptionallyCompose(FutureFailures.on(
-                                StoreException.Damaged.class, () -> CompletableFuture.completedFuture(true)));
+                        .exceptionallyCompose(FutureFailures.orElse(StoreException.Damaged.class, true));
     }
 
     private CompletableFuture<Void> report(Suspect suspect, boolean found) {

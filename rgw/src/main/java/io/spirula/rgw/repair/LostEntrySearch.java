@@ -91,8 +91,7 @@ final class LostEntrySearch {
         return backtraces
                 .anchorWithoutBacktrace(index, key, version)
                 // The scan has reported the backtraces that cannot be read.
-                .exceptionallyCompose(
-                        FutureFailures.on(StoreException.Damaged.class, () -> completedFuture(Optional.empty())))
+                .exceptionallyCompose(FutureFailures.orElse(StoreException.Damaged.class, Optional.empty()))
                 .thenCompose(anchor -> anchor.isEmpty()
                         ? completedFuture(false)
                         : isGone(anchor.get())
@@ -115,8 +114,7 @@ final class LostEntrySearch {
                             PooledBuffer.release(first);
                             return false;
                         })
-                        .exceptionallyCompose(FutureFailures.on(
-                                StoreException.TableOrBlobNotFound.class, () -> completedFuture(true)));
+                        .exceptionallyCompose(FutureFailures.orElse(StoreException.TableOrBlobNotFound.class, true));
     }
 
     private CompletableFuture<Boolean> listUndone(Bytes key, BlobAddress anchor, ObjectVersion version) {

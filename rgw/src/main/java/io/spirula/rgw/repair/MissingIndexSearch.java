@@ -62,9 +62,8 @@ public record MissingIndexSearch(GatewayStorageLayer gateway, StoreRepair driver
                 .table(bucket.table())
                 .read(Bytes.EMPTY, List.of())
                 .thenApply(cells -> false)
-                .exceptionallyCompose(FutureFailures.on(StoreException.Damaged.class, () -> completedFuture(false)))
-                .exceptionallyCompose(
-                        FutureFailures.on(StoreException.TableOrBlobNotFound.class, () -> completedFuture(true)));
+                .exceptionallyCompose(FutureFailures.orElse(StoreException.Damaged.class, false))
+                .exceptionallyCompose(FutureFailures.orElse(StoreException.TableOrBlobNotFound.class, true));
     }
 
     private CompletableFuture<?> markIfLost(Bucket bucket, boolean hasBlobs) {

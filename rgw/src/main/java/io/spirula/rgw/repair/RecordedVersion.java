@@ -31,8 +31,7 @@ record RecordedVersion(
         ObjectVersion version = ObjectVersion.CODEC.fromBytes(record.version());
         return backtraces
                 .parts(anchor)
-                .exceptionallyCompose(FutureFailures.on(
-                        StoreException.Damaged.class, () -> CompletableFuture.completedFuture(List.of())))
+                .exceptionallyCompose(FutureFailures.orElse(StoreException.Damaged.class, List.of()))
                 .thenApply(parts -> Optional.of(new RecordedVersion(
                         anchor,
                         record,

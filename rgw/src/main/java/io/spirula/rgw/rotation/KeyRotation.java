@@ -230,16 +230,14 @@ public record KeyRotation(KeyRing ring, List<KeyZone> zones, Reactor reactor, Co
                 new KeyZone.Offer(KeySet.EMPTY, due.stream().map(RingKey::id).toList());
         // The zones' periodic exchange can bring a key back to a zone while another one still has it.
         return scanAll(purpose, KeyUseScan.Mode.BEFORE_ERASURE, due)
-                .thenCompose(x -> persistently(
-                        () -> AsyncLoop.each(zones, zone -> zone.exchange(erasure))
-                                .thenCompose(y -> synchronize())
-                                .thenAccept(keys -> {
-                                    if (erasure.erased().stream()
-                                            .anyMatch(id -> keys.find(id).isPresent())) {
-                                        throw new StoreException("another zone keeps bringing back an erased key");
-                                    }
-                                }),
-                        1))
+                .thenCompose(x -> persistently(() -> AsyncLoop.each(zones, zone -> zone.exchange(erasure))
+                        .thenCompose(y -> synchronize())
+                        .thenAccept(keys -> {
+                            if (erasure.erased().stream()
+                                    .anyMatch(id -> keys.find(id).isPresent())) {
+                                throw new StoreException("another zone keeps bringing back an erased key");
+                            }
+                        })))
                 .thenRun(() -> due.forEach(key -> out.accept("erased the " + key)));
     }
 
@@ -267,7 +265,7 @@ public record KeyRotation(KeyRing ring, List<KeyZone> zones, Reactor reactor, Co
     private CompletableFuture<KeyUseScan.Progress> scan(KeyZone zone, KeyPurpose purpose, KeyUseScan.Mode mode) {
         return AsyncLoop.iterate(
                 KeyUseScan.Progress.start(purpose, mode),
-                from -> persistently(() -> zone.scan(from), 1).thenApply(now -> {
+                from -> persistently(() -> zone.scan(from)).thenApply(now -> {
                     out.accept("zone " + zone.name() + ": checked " + now.seen() + " " + items(purpose)
                             + (mode == KeyUseScan.Mode.REWRAP ? ", rewrapped " + now.rewrapped() : "")
                             + (now.next() == null ? "" : " so far"));
@@ -280,14 +278,12 @@ public record KeyRotation(KeyRing ring, List<KeyZone> zones, Reactor reactor, Co
     }
 
     /** Repeats a step that has failed, so that the restart of a gateway does not end hours of work. */
-    private <T> CompletableFuture<T> persistently(Supplier<CompletableFuture<T>> step, int attempt) {
-        return step.get()
-                .exceptionallyCompose(error -> attempt < MAX_ATTEMPTS
-                                && Futures.cause(error) instanceof StoreException cause
-                                && !(cause instanceof StoreException.Full)
-                        ? AsyncLoop.pause(reactor, RETRY.multipliedBy(attempt))
-                                .thenCompose(x -> persistently(step, attempt + 1))
-                        : CompletableFuture.failedFuture(error));
+    private <T> CompletableFuture<T> persistently(Supplier<CompletableFuture<T>> step) {
+        return AsyncLoop.repeatAfter(
+                error -> error instanceof StoreException && !(error instanceof StoreException.Full),
+                MAX_ATTEMPTS - 1,
+                number -> AsyncLoop.pause(reactor, RETRY.multipliedBy(number)),
+                step);
     }
 
     /** Gives all zones the keys of all zones, and returns them. Fails unless all take part. */

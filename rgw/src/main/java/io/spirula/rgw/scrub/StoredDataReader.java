@@ -5,9 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.encoding.ScatteredBytes;
-import io.spirula.common.env.Futures;
 import io.spirula.common.stream.AsyncLoop;
-import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.gateway.BlobRef;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketIndexEntry;
@@ -16,6 +14,7 @@ import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.UploadedPart;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.stream.BackgroundTasks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -67,13 +66,8 @@ public record StoredDataReader(GatewayStorageLayer gateway, Bucket bucket) {
                 .find(range.key, range.id)
                 .thenCompose(version -> version == null || !version.order().equals(range.order)
                         ? completedFuture(Outcome.GONE)
-                        : read(range, version).exceptionally(error -> new Outcome(true, 0, false, reason(error))));
-    }
-
-    private static String reason(Throwable error) {
-        return Futures.cause(error) instanceof StoreException known
-                ? String.valueOf(known.getMessage())
-                : FutureFailures.text(error);
+                        : read(range, version)
+                                .exceptionally(error -> new Outcome(true, 0, false, BackgroundTasks.reason(error))));
     }
 
     private CompletableFuture<Outcome> read(Range range, ObjectVersion version) {

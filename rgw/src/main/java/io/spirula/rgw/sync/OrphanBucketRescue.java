@@ -75,8 +75,7 @@ record OrphanBucketRescue(RealmView zones) {
     private CompletableFuture<Boolean> drop(Bucket orphan) {
         return rebuildIfLost(orphan)
                 .thenCompose(x -> zones.gateway().store().table(orphan.table()).seal(TableSection.CURRENT))
-                .exceptionallyCompose(
-                        FutureFailures.on(StoreException.TableOrBlobNotFound.class, () -> completedFuture(true)))
+                .exceptionallyCompose(FutureFailures.orElse(StoreException.TableOrBlobNotFound.class, true))
                 .thenCompose(empty -> empty
                         ? zones.buckets().release(orphan, true)
                         : successor(orphan, orphan.name(), 0)

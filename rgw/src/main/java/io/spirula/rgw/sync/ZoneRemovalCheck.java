@@ -2,7 +2,6 @@ package io.spirula.rgw.sync;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.spirula.common.env.Futures;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.zone.Period;
@@ -24,14 +23,11 @@ record ZoneRemovalCheck(RealmView zones, Duration replyTimeout) {
 
     /** Fails with a {@link SyncException} if a draft removes a zone that still has unsent objects after a wait. */
     CompletableFuture<Void> require(Period draft) {
-        return require(draft, PATIENCE_SECONDS);
-    }
-
-    private CompletableFuture<Void> require(Period draft, int secondsLeft) {
-        return check(draft)
-                .exceptionallyCompose(error -> secondsLeft > 0 && Futures.cause(error) instanceof SyncException
-                        ? zones.after(Duration.ofSeconds(1)).thenCompose(x -> require(draft, secondsLeft - 1))
-                        : CompletableFuture.failedFuture(error));
+        return AsyncLoop.repeatAfter(
+                SyncException.class::isInstance,
+                PATIENCE_SECONDS,
+                number -> zones.after(Duration.ofSeconds(1)),
+                () -> check(draft));
     }
 
     private CompletableFuture<Void> check(Period draft) {

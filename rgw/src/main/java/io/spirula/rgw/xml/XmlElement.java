@@ -1,6 +1,7 @@
 package io.spirula.rgw.xml;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.store.LruMap;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import java.util.ArrayList;
@@ -29,7 +30,13 @@ public record XmlElement(String name, Map<String, String> attributes, List<XmlEl
 
     private static final XMLInputFactory FACTORY = factory();
     private static final XmlElement EMPTY = new XmlElement("", Map.of(), List.of(), "");
-    private static final XmlDocumentCache STORED = new XmlDocumentCache(1 << 20);
+
+    /**
+     * The parsed documents by their texts, at about ten bytes per character. Most requests need configurations of their
+     * bucket, and parsing one takes longer than everything else that is done with it.
+     */
+    private static final Map<String, XmlElement> STORED =
+            Collections.synchronizedMap(new LruMap<>(1 << 20, (text, element) -> text.length()));
 
     /** Creates an element that has only children. */
     public XmlElement(String name, List<XmlElement> children) {
@@ -99,7 +106,7 @@ public record XmlElement(String name, Map<String, String> attributes, List<XmlEl
 
     /** Parses a stored document, and caches the result for the next requests. */
     public static XmlElement ofStored(String document, String root) {
-        return STORED.find(document, root);
+        return STORED.computeIfAbsent(document, text -> parse(Bytes.of(text), root));
     }
 
     /** Returns the error for a document that does not follow S3's schema. */
@@ -176,6 +183,15 @@ public record XmlElement(String name, Map<String, String> attributes, List<XmlEl
     public @Nullable String value(String childName) {
         XmlElement child = child(childName);
         return child == null ? null : child.text.strip();
+    }
+
+    /** Returns a child's number, which has no sign. Fails with MalformedXML if the child has another text. */
+    public long number(String childName, int maxDigits, long otherwise) {
+        String digits = value(childName);
+        if (digits != null && (digits.length() > maxDigits || !digits.matches("[0-9]+"))) {
+            throw malformed("'" + digits + "' is not a valid number for " + childName + ".");
+        }
+        return digits == null ? otherwise : Long.parseLong(digits);
     }
 
     /**

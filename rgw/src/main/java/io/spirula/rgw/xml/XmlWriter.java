@@ -3,8 +3,6 @@ package io.spirula.rgw.xml;
 import io.spirula.common.encoding.Bytes;
 import java.time.Instant;
 import java.time.LocalDate;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -17,8 +15,6 @@ public final class XmlWriter {
     /** The XML declaration that starts each document. */
     public static final Bytes DECLARATION = Bytes.of("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n");
 
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSS'Z'").withZone(ZoneOffset.UTC);
     private static final String NAMESPACE = "xmlns=\"" + S3 + "\"";
 
     /** Whether a byte value must be escaped in XML text. */
@@ -171,7 +167,7 @@ public final class XmlWriter {
 
     /** Returns a time in the form that S3's documents have. */
     public static String time(Instant value) {
-        return TIME.format(value);
+        return fragment().value(value).toBytes().utf8();
     }
 
     /** Adds text that is XML already. */

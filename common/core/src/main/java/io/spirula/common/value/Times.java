@@ -2,6 +2,8 @@ package io.spirula.common.value;
 
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.time.format.ResolverStyle;
@@ -21,6 +23,21 @@ public final class Times {
             .withResolverStyle(ResolverStyle.STRICT);
 
     private Times() {}
+
+    /**
+     * Parses only the forms of AWS's documents: a date in UTC, or a time of ISO 8601 with its offset.
+     *
+     * @throws InvalidValueException for any other text
+     */
+    public static Instant parseStrictly(String text) {
+        try {
+            return OffsetDateTime.parse(text.contains("T") ? text : text + "T00:00Z")
+                    .withOffsetSameInstant(ZoneOffset.UTC)
+                    .toInstant();
+        } catch (DateTimeException e) {
+            throw new InvalidValueException(text, "is not a time: write 2030-01-31 or 2030-01-31T02:00:00Z");
+        }
+    }
 
     /**
      * Parses a date with an optional time and offset. The defaults are midnight and UTC.

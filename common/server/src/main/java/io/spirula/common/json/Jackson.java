@@ -3,9 +3,13 @@ package io.spirula.common.json;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import java.util.List;
 
 /** The instances of Jackson that a process shares. Each is created at its first use; any thread may use it. */
 public final class Jackson {
@@ -40,6 +44,20 @@ public final class Jackson {
      */
     public static ObjectMapper mapper() {
         return MapperHolder.MAPPER;
+    }
+
+    /** Returns a reader of trees that refuses repeated names and text after the value. */
+    public static ObjectReader strictReader() {
+        return mapper().readerFor(JsonNode.class)
+                .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    }
+
+    /** Returns the members of an array, no member for null or a missing node, and otherwise the node itself. */
+    public static List<JsonNode> asList(JsonNode node) {
+        return node.isArray() || node.isMissingNode() || node.isNull()
+                ? node.valueStream().toList()
+                : List.of(node);
     }
 
     /** Parses a text. Returns a missing node, which has no members, if the text is empty or not JSON. */

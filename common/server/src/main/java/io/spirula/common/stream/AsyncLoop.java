@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +63,23 @@ public final class AsyncLoop {
                     case AttemptOutcome.Done<T>(T value) -> LoopStep.last(value);
                     case AttemptOutcome.Again<T>() -> LoopStep.next(number + 1);
                 }));
+    }
+
+    /**
+     * Runs a step again after a failure that may pass, at most {@code repeats} times. Other failures end the loop.
+     *
+     * @param pause returns the wait after the failure with a number, from 1
+     */
+    public static <T> CompletableFuture<T> repeatAfter(
+            Predicate<Throwable> mayPass,
+            int repeats,
+            IntFunction<CompletableFuture<?>> pause,
+            Supplier<CompletableFuture<T>> step) {
+        return retry(number -> step.get()
+                .thenApply(AttemptOutcome::done)
+                .exceptionallyCompose(error -> number < repeats && mayPass.test(Futures.cause(error))
+                        ? pause.apply(number + 1).thenApply(x -> AttemptOutcome.again())
+                        : CompletableFuture.failedFuture(error)));
     }
 
     /** Tests elements one after the other until one fails the test. Returns whether all have passed it. */

@@ -32,6 +32,16 @@ public final class FutureFailures {
         return error -> kind.isInstance(Futures.cause(error)) ? next.get() : CompletableFuture.failedFuture(error);
     }
 
+    /** Returns a handler like {@link #on} that yields a value in place of one type of exception. */
+    public static <T> Function<Throwable, CompletableFuture<T>> orElse(Class<? extends Throwable> kind, T value) {
+        return on(kind, () -> CompletableFuture.completedFuture(value));
+    }
+
+    /** Returns a handler like {@link #on} that treats one type of exception as a success. */
+    public static Function<Throwable, CompletableFuture<Void>> ignoring(Class<? extends Throwable> kind) {
+        return on(kind, CompletableFuture::allOf);
+    }
+
     /** Completes a future: exceptionally if {@code error} is set, and otherwise with {@code value}. */
     public static <T> void settle(CompletableFuture<T> future, @Nullable T value, @Nullable Throwable error) {
         if (error == null) {

@@ -3,10 +3,10 @@ package io.spirula.rgw.s3.encryption;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.http.message.Headers;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
+import io.spirula.rgw.checksum.DeclaredChecksum;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.RequestContext;
-import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,13 +45,8 @@ record CustomerKey(DataKey key, String md5) {
                     "A customer's key needs the headers for its algorithm, key and MD5.");
         }
         S3Error.INVALID_ENCRYPTION_ALGORITHM.throwUnless(algorithm.equals("AES256"));
-        Bytes secret;
-        try {
-            secret = Bytes.wrap(Base64.getDecoder().decode(key));
-        } catch (IllegalArgumentException e) {
-            secret = Bytes.EMPTY;
-        }
-        if (secret.size() != DataKey.BYTES) {
+        Bytes secret = DeclaredChecksum.decoded(key, DataKey.BYTES);
+        if (secret == null) {
             throw S3Error.INVALID_ARGUMENT.exception("The secret key was invalid for the specified algorithm.");
         }
         String computed = ChecksumAlgorithm.MD5.base64(secret);

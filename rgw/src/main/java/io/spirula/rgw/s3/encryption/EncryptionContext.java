@@ -1,7 +1,5 @@
 package io.spirula.rgw.s3.encryption;
 
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
 import io.spirula.common.json.Jackson;
@@ -19,10 +17,7 @@ final class EncryptionContext {
     /** The longest header. It is stored in the bucket's index. */
     private static final int MAX_CHARS = 2048;
 
-    private static final ObjectReader JSON = Jackson.mapper()
-            .reader()
-            .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    private static final ObjectReader JSON = Jackson.strictReader();
 
     private EncryptionContext() {}
 

@@ -73,20 +73,10 @@ record LoggingConfiguration(
                 enabled.required("TargetPrefix"),
                 partitioned == null ? null : date == null ? "DeliveryTime" : date,
                 "Journal".equals(type),
-                Duration.ofSeconds(Math.max(1, number(enabled.value("ObjectRollTime"), ROLL_SECONDS))),
-                number(enabled.value("RecordsBatchSize"), 0),
+                Duration.ofSeconds(Math.max(1, enabled.number("ObjectRollTime", 9, ROLL_SECONDS))),
+                enabled.number("RecordsBatchSize", 9, 0),
                 keyPrefix,
                 keySuffix);
-    }
-
-    private static long number(@Nullable String text, long otherwise) {
-        if (text == null) {
-            return otherwise;
-        }
-        if (!text.matches("[0-9]{1,9}")) {
-            throw XmlElement.malformed("'" + text + "' is not a valid number.");
-        }
-        return Long.parseLong(text);
     }
 
     /** Returns the document with all defaults, as Ceph's gateway returns it. */

@@ -107,8 +107,7 @@ record CopyJournal(AsyncIoCtx io, Bytes object) {
                                     .toList(),
                             page.more());
                 })
-                .exceptionallyCompose(
-                        FutureFailures.on(RadosException.NotFound.class, () -> completedFuture(View.NONE)));
+                .exceptionallyCompose(FutureFailures.orElse(RadosException.NotFound.class, View.NONE));
     }
 
     /** Creates the journal unless it exists. */

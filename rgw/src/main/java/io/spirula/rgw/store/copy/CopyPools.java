@@ -1,7 +1,5 @@
 package io.spirula.rgw.store.copy;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
@@ -51,8 +49,7 @@ public record CopyPools(
         return open(pool)
                 .thenCompose(call)
                 .thenApply(Optional::ofNullable)
-                .exceptionallyCompose(
-                        FutureFailures.on(RadosException.NotFound.class, () -> completedFuture(Optional.empty())));
+                .exceptionallyCompose(FutureFailures.orElse(RadosException.NotFound.class, Optional.empty()));
     }
 
     CompletableFuture<Optional<Bytes>> read(String pool, Bytes object) {
@@ -74,8 +71,8 @@ public record CopyPools(
                         dataPools.get().keySet(),
                         pool -> has(pool, object)
                                 .thenApply(exists -> exists && found.add(pool))
-                                .exceptionallyCompose(FutureFailures.on(
-                                        RadosException.PermissionDenied.class, () -> completedFuture(false))))
+                                .exceptionallyCompose(
+                                        FutureFailures.orElse(RadosException.PermissionDenied.class, false)))
                 .thenApply(x -> found);
     }
 
@@ -95,8 +92,7 @@ public record CopyPools(
                                             : Optional.of(new Position(page.next(), at.callsLeft - 1));
                                 })))
                 .thenApply(x -> names)
-                .exceptionallyCompose(
-                        FutureFailures.on(RadosException.PermissionDenied.class, () -> completedFuture(names)));
+                .exceptionallyCompose(FutureFailures.orElse(RadosException.PermissionDenied.class, names));
     }
 
     CompletableFuture<Optional<Bytes>> spareKey(String pool) {

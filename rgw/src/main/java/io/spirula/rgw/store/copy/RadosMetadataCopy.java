@@ -186,8 +186,7 @@ public final class RadosMetadataCopy implements MetadataCopy {
             String pool = state.pool().orElse(poolOf(place));
             return pools.find(pool, CompletableFuture::completedFuture)
                     .thenCompose(found -> update(view, found.isPresent() ? pool : poolOf(place)))
-                    .exceptionallyCompose(
-                            FutureFailures.on(SnapshotBuilder.Superseded.class, CompletableFuture::allOf));
+                    .exceptionallyCompose(FutureFailures.ignoring(SnapshotBuilder.Superseded.class));
         }));
     }
 

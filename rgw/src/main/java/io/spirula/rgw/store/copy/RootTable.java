@@ -88,9 +88,8 @@ record RootTable(Table table) {
     }
 
     private static CompletableFuture<Boolean> falseIfLost(CompletableFuture<Boolean> read) {
-        return read.exceptionallyCompose(FutureFailures.on(StoreException.Damaged.class, () -> completedFuture(false)))
-                .exceptionallyCompose(
-                        FutureFailures.on(StoreException.TableOrBlobNotFound.class, () -> completedFuture(false)));
+        return read.exceptionallyCompose(FutureFailures.orElse(StoreException.Damaged.class, false))
+                .exceptionallyCompose(FutureFailures.orElse(StoreException.TableOrBlobNotFound.class, false));
     }
 
     /**

@@ -203,8 +203,7 @@ public final class RadosStore implements GatewayStore {
                         .thenCompose(v -> table.create())
                         .thenCompose(v -> upgrade.persist()
                                 // Clients need a gateway to free space. The root table tells the format, too.
-                                .exceptionallyCompose(
-                                        FutureFailures.on(StoreException.Full.class, CompletableFuture::allOf)))
+                                .exceptionallyCompose(FutureFailures.ignoring(StoreException.Full.class)))
                 : table.create());
     }
 

@@ -87,8 +87,7 @@ record RadosTableLifecycle(ShardOmapStore objects, Bytes first) {
     private CompletableFuture<List<Bytes>> segments(Bytes shard) {
         return new SegmentInventory(objects)
                 .objectsOf(shard)
-                .exceptionallyCompose(FutureFailures.on(
-                        StoreException.Damaged.class, () -> CompletableFuture.completedFuture(List.of())));
+                .exceptionallyCompose(FutureFailures.orElse(StoreException.Damaged.class, List.of()));
     }
 
     /**

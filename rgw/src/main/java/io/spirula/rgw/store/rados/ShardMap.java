@@ -228,7 +228,7 @@ final class ShardMap {
     }
 
     private static CompletableFuture<Void> withoutDirectoryErrors(CompletableFuture<Void> lookup) {
-        return lookup.exceptionallyCompose(FutureFailures.on(MalformedInput.class, CompletableFuture::allOf))
+        return lookup.exceptionallyCompose(FutureFailures.ignoring(MalformedInput.class))
                 .exceptionallyCompose(RadosErrors.ifMissingOrDamaged(CompletableFuture::allOf));
     }
 

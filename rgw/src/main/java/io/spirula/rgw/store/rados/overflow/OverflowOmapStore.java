@@ -1,9 +1,7 @@
 package io.spirula.rgw.store.rados.overflow;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.env.Futures;
 import io.spirula.common.stream.AsyncLoop;
-import io.spirula.common.stream.AttemptOutcome;
 import io.spirula.common.stream.FutureFailures;
 import io.spirula.common.stream.LoopStep;
 import io.spirula.rgw.store.StoreException;
@@ -56,11 +54,8 @@ public record OverflowOmapStore(ShardOmapStore stored) implements ShardOmapStore
     }
 
     private static <T> CompletableFuture<T> untilStable(Supplier<CompletableFuture<T>> read) {
-        return AsyncLoop.retry(number -> read.get()
-                .thenApply(AttemptOutcome::done)
-                .exceptionallyCompose(error -> number < MAX_ATTEMPTS && Futures.cause(error) instanceof Compacted
-                        ? CompletableFuture.completedFuture(AttemptOutcome.again())
-                        : CompletableFuture.failedFuture(error)));
+        return AsyncLoop.repeatAfter(
+                Compacted.class::isInstance, MAX_ATTEMPTS, number -> CompletableFuture.allOf(), read);
     }
 
     @Override

@@ -170,9 +170,7 @@ public final class RowCompaction {
                                 OverflowKeys.prefix(TableSection.VERSION),
                                 page -> page.pairs().forEach(pair -> entries.put(pair.getKey(), pair.getValue())))
                         .thenApply(x -> true)
-                        .exceptionallyCompose(FutureFailures.on(
-                                StoreException.TableOrBlobNotFound.class,
-                                () -> CompletableFuture.completedFuture(false)));
+                        .exceptionallyCompose(FutureFailures.orElse(StoreException.TableOrBlobNotFound.class, false));
     }
 
     /** Divides entries evenly into the fewest parts that fit into a segment on average. */

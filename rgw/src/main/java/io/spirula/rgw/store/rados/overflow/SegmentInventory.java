@@ -103,9 +103,8 @@ public record SegmentInventory(ShardOmapStore objects) {
                         orphans.add(object);
                     }
                 })
-                .exceptionallyCompose(FutureFailures.on(StoreException.Damaged.class, CompletableFuture::allOf))
-                .exceptionallyCompose(
-                        FutureFailures.on(StoreException.TableOrBlobNotFound.class, CompletableFuture::allOf));
+                .exceptionallyCompose(FutureFailures.ignoring(StoreException.Damaged.class))
+                .exceptionallyCompose(FutureFailures.ignoring(StoreException.TableOrBlobNotFound.class));
         return ranges.isEmpty()
                 ? CompletableFuture.completedFuture(orphans)
                 : objects.names(name -> name.startsWith(Segment.objectPrefix(table)))

@@ -109,8 +109,7 @@ public record ShardDirectory(ShardOmapStore objects, Bytes first) {
         Bytes value = new Encoder(Long.BYTES).u64(time.toEpochMilli()).toBytes();
         return objects.write(first, new ShardWrite().expect(key, Bytes.EMPTY).put(key, value))
                 .thenAccept(isNew -> {})
-                .exceptionallyCompose(
-                        FutureFailures.on(StoreException.TableOrBlobNotFound.class, CompletableFuture::allOf))
-                .exceptionallyCompose(FutureFailures.on(StoreException.Damaged.class, CompletableFuture::allOf));
+                .exceptionallyCompose(FutureFailures.ignoring(StoreException.TableOrBlobNotFound.class))
+                .exceptionallyCompose(FutureFailures.ignoring(StoreException.Damaged.class));
     }
 }
