@@ -7,14 +7,12 @@ import io.spirula.common.types.EntityName;
 import io.spirula.host.plan.ClusterCommand;
 import io.spirula.host.plan.ClusterState;
 import io.spirula.host.setup.ClusterCommandClient;
-import io.spirula.librados.CommandResult;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosBuilder;
 import io.spirula.librados.RadosException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +38,7 @@ record ClusterAdmin(Rados rados) implements ClusterCommandClient, AutoCloseable 
     }
 
     void run(ClusterCommand command) {
-        Futures.await(send(command)).orThrow();
+        command.send(rados).orThrow();
     }
 
     @Override
@@ -49,7 +47,7 @@ record ClusterAdmin(Rados rados) implements ClusterCommandClient, AutoCloseable 
     }
 
     JsonNode ask(ClusterCommand command) {
-        return ClusterState.parse(Futures.await(send(command)));
+        return command.ask(rados);
     }
 
     /** Runs a command that an operator would want to find in the log. */
@@ -61,13 +59,9 @@ record ClusterAdmin(Rados rados) implements ClusterCommandClient, AutoCloseable 
     /** Sends commands at the same time, so that the monitors can commit them together. */
     void runTogether(List<ClusterCommand> commands) {
         commands.stream()
-                .map(this::send)
+                .map(command -> rados.async().monCommand(command.json(), command.input()))
                 .toList()
                 .forEach(answer -> Futures.await(answer).orThrow());
-    }
-
-    private CompletableFuture<CommandResult> send(ClusterCommand command) {
-        return rados.async().monCommand(command.json(), command.input());
     }
 
     /** Returns an entity's key in Base64. */

@@ -81,7 +81,7 @@ final class ConsoleSetup {
 
     private static Bytes stored(ClusterAdmin admin, String name) {
         ClusterCommand get = ClusterCommand.of("config-key get", "key", DashboardUserStore.KEYS + name);
-        return admin.rados().monCommand(get.json()).orThrow().output();
+        return get.send(admin.rados()).orThrow().output();
     }
 
     void stop() {

@@ -128,13 +128,12 @@ public final class ReplacementRequest {
     private static void destroy(DiskDirectory disk, int osd, ClusterAdmin admin)
             throws IOException, InterruptedException {
         admin.run(ClusterCommand.forOsd("osd down", osd));
-        CommandResult answer = admin.rados()
-                .monCommand(ClusterCommand.forOsd("osd ok-to-replace", osd).json());
+        ClusterCommand question = ClusterCommand.forOsd("osd ok-to-replace", osd);
+        CommandResult answer = question.send(admin.rados());
         // The PGs need a moment to peer and report after an OSD has stopped or started.
         for (long polls = PATIENCE.toSeconds() / 2; answer.code() != 0 && polls > 0; polls--) {
             Thread.sleep(Duration.ofSeconds(1));
-            answer = admin.rados()
-                    .monCommand(ClusterCommand.forOsd("osd ok-to-replace", osd).json());
+            answer = question.send(admin.rados());
         }
         if (answer.code() != 0) {
             throw refusal(disk, answer.status());

@@ -5,10 +5,10 @@ import static io.spirula.common.config.GlobalConf.ADMIN_SOCKET;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.types.EntityName;
+import io.spirula.host.plan.ClusterCommand;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
-import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
@@ -40,10 +40,8 @@ record AdminSocketClient(Path socket) {
     /** Sends a command and returns the daemon's reply. */
     byte[] ask(Map<String, Object> command) throws IOException {
         try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
-            ByteBuffer request = ByteBuffer.wrap((CommandJson.write(command) + "\0").getBytes(StandardCharsets.UTF_8));
-            while (request.hasRemaining()) {
-                channel.write(request);
-            }
+            Channels.newOutputStream(channel)
+                    .write((ClusterCommand.json(command) + "\0").getBytes(StandardCharsets.UTF_8));
             DataInputStream in = new DataInputStream(Channels.newInputStream(channel));
             int length = in.readInt();
             if (length < 0) {

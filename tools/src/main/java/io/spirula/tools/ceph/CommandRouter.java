@@ -11,14 +11,13 @@ import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.common.store.ProgressPrinter;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.PgId;
+import io.spirula.host.plan.ClusterCommand;
 import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.CommandResult;
 import io.spirula.librados.Rados;
 import io.spirula.mgr.volumes.client.MdsClient;
 import io.spirula.mon.fs.FsLookup;
 import io.spirula.tools.CommandFailed;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,7 +36,7 @@ record CommandRouter(Rados rados, Config config, Consumer<String> progress) {
     }
 
     CommandResult send(CommandTarget target, Map<String, Object> arguments, Bytes input) {
-        String json = CommandJson.write(arguments);
+        String json = ClusterCommand.json(arguments);
         String id = target.id();
         String prefix = String.valueOf(arguments.get("prefix"));
         if (id.equals("*")) {
@@ -54,7 +53,7 @@ record CommandRouter(Rados rados, Config config, Consumer<String> progress) {
             default -> {
                 Map<String, Object> withPg = new LinkedHashMap<>(arguments);
                 withPg.put("pgid", id);
-                yield rados.pgCommand(PgId.parse(id), CommandJson.write(withPg), input);
+                yield rados.pgCommand(PgId.parse(id), ClusterCommand.json(withPg), input);
             }
         };
     }
@@ -64,7 +63,7 @@ record CommandRouter(Rados rados, Config config, Consumer<String> progress) {
         String timeout = Long.toString(LongRunningCommands.TIMEOUT.toSeconds());
         try (Rados patient = ClientBootstrap.connect(config.withDefaults(Map.of("rados_osd_op_timeout", timeout)))) {
             Supplier<String> poll = () -> {
-                rados.osdCommand(osd, CommandJson.write(Map.of("prefix", "version")), Bytes.EMPTY);
+                rados.osdCommand(osd, ClusterCommand.json(Map.of("prefix", "version")), Bytes.EMPTY);
                 return "osd." + osd + " is still working";
             };
             return LongRunningCommands.await(
@@ -74,15 +73,9 @@ record CommandRouter(Rados rados, Config config, Consumer<String> progress) {
 
     private CommandHandlerResult tellMdsPatiently(MdsClient client, MdsInfo daemon, String json, Bytes input) {
         Supplier<String> poll = () -> {
-            String question = CommandJson.write(Map.of("prefix", "scrub status", "format", "json"));
-            String working = "mds." + daemon.name() + " is still working";
-            try {
-                byte[] answer =
-                        client.tell(daemon, question, Bytes.EMPTY).output().toReadOnlyArray();
-                return Jackson.mapper().readTree(answer).path("progress").asText(working);
-            } catch (IOException e) {
-                return working;
-            }
+            String question = ClusterCommand.of("scrub status").json();
+            String answer = client.tell(daemon, question, Bytes.EMPTY).output().utf8();
+            return Jackson.treeOrMissing(answer).path("progress").asText("mds." + daemon.name() + " is still working");
         };
         return LongRunningCommands.await(
                 client.tellLater(daemon, json, input, LongRunningCommands.TIMEOUT),
@@ -107,17 +100,14 @@ record CommandRouter(Rados rados, Config config, Consumer<String> progress) {
      * Expands a wildcard target such as {@code osd.*} to one target for each daemon. Returns any other target
      * unchanged.
      */
-    List<CommandTarget> expand(CommandTarget target) throws IOException {
+    List<CommandTarget> expand(CommandTarget target) {
         if (!target.id().equals("*")) {
             return List.of(target);
         }
         String service = target.service();
         List<CommandTarget> each = new ArrayList<>();
         String prefix = Map.of("osd", "osd ls", "mon", "mon dump").getOrDefault(service, "mds metadata");
-        Map<String, Object> question = Map.of("prefix", prefix, "format", "json");
-        CommandResult answer =
-                send(CommandTarget.MONITORS, question, Bytes.EMPTY).orThrow();
-        JsonNode json = Jackson.mapper().readTree(answer.output().toReadOnlyArray());
+        JsonNode json = ClusterCommand.of(prefix).ask(rados);
         for (JsonNode daemon : service.equals("mon") ? json.path("mons") : json) {
             each.add(new CommandTarget(service, (service.equals("osd") ? daemon : daemon.path("name")).asText()));
         }
@@ -125,22 +115,14 @@ record CommandRouter(Rados rados, Config config, Consumer<String> progress) {
     }
 
     private CommandResult tellManager(CommandTarget target, String json, Bytes input) {
-        if (!target.equals(CommandTarget.MANAGER_PROCESS) && !activeManager().equals(target.id())) {
+        if (!target.equals(CommandTarget.MANAGER_PROCESS)
+                && !ClusterCommand.of("mgr stat")
+                        .ask(rados)
+                        .path("active_name")
+                        .asText()
+                        .equals(target.id())) {
             throw new CommandFailed(Errno.ENXIO, "Error ENXIO: " + target + " is not the active manager");
         }
         return rados.tellManager(json, input);
-    }
-
-    private String activeManager() {
-        CommandResult answer = send(CommandTarget.MONITORS, Map.of("prefix", "mgr stat", "format", "json"), Bytes.EMPTY)
-                .orThrow();
-        try {
-            return Jackson.mapper()
-                    .readTree(answer.output().toReadOnlyArray())
-                    .path("active_name")
-                    .asText();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

@@ -11,8 +11,11 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The interactive mode, {@code ceph} without a command: reads commands line by line until {@code quit} or the end of
@@ -23,6 +26,13 @@ final class InteractiveShell {
     interface LineHandler {
         void run(List<String> words) throws IOException;
     }
+
+    /**
+     * Matches an escaped character, a text in double quotes, or one in single quotes. The last quote may be missing.
+     */
+    private static final Pattern QUOTING = Pattern.compile("(?s)(\\\\.)|\"((?:\\\\.|[^\"])*+)\"?|'([^']*+)'?");
+
+    private static final Pattern WORD = Pattern.compile("(?:" + QUOTING + "|\\P{javaWhitespace})++");
 
     private InteractiveShell() {}
 
@@ -67,38 +77,16 @@ final class InteractiveShell {
 
     /** Splits a line of the interactive mode into words as a shell does, with quotes and backslashes. */
     static List<String> words(String line) {
-        List<String> words = new ArrayList<>();
-        StringBuilder word = new StringBuilder();
-        boolean begun = false;
-        char quote = 0;
-        for (int i = 0; i < line.length(); i++) {
-            char c = line.charAt(i);
-            if (c == '\\' && quote != '\'' && i + 1 < line.length()) {
-                word.append(line.charAt(++i));
-                begun = true;
-            } else if (quote != 0) {
-                if (c == quote) {
-                    quote = 0;
-                } else {
-                    word.append(c);
-                }
-            } else if (c == '"' || c == '\'') {
-                quote = c;
-                begun = true;
-            } else if (Character.isWhitespace(c)) {
-                if (begun) {
-                    words.add(word.toString());
-                    word.setLength(0);
-                    begun = false;
-                }
-            } else {
-                word.append(c);
-                begun = true;
-            }
-        }
-        if (begun) {
-            words.add(word.toString());
-        }
-        return words;
+        return WORD.matcher(line)
+                .results()
+                .map(word -> QUOTING.matcher(word.group()).replaceAll(part -> Matcher.quoteReplacement(unquoted(part))))
+                .toList();
+    }
+
+    private static String unquoted(MatchResult part) {
+        String literal = part.group(3);
+        return literal != null
+                ? literal
+                : Objects.requireNonNullElse(part.group(1), part.group(2)).replaceAll("(?s)\\\\(.)", "$1");
     }
 }

@@ -9,6 +9,7 @@ import io.spirula.common.pg.NotifyReplies;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.Errno;
+import io.spirula.host.plan.ClusterCommand;
 import io.spirula.librados.CommandResult;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
@@ -212,7 +213,7 @@ final class RbdLockCommands {
 
     private CommandResult block(String address, Duration time) {
         double seconds = (double) time.toSeconds();
-        return rados.monCommand(CommandJson.write(
+        return rados.monCommand(ClusterCommand.json(
                 Map.of("prefix", "osd blocklist", "blocklistop", "add", "addr", address, "expire", seconds)));
     }
 }

@@ -14,11 +14,16 @@ import java.util.stream.Stream;
  * syntax of a Ceph tool. Each tool prints its general help itself, because Ceph's tools differ in the output stream and
  * exit code that they use for it.
  *
- * @param owner a class in the package of the program's {@code help.txt}, which is read only on demand
+ * @param tables creates the program's table, which is needed only for help and errors
  */
-public record HelpHandler(String program, Class<?> owner) {
+public record HelpHandler(String program, Supplier<HelpTable> tables) {
+    /** Creates the handler of a program whose table is the {@code help.txt} in the package of {@code owner}. */
+    public HelpHandler(String program, Class<?> owner) {
+        this(program, () -> new HelpTable(program, ClasspathResources.text(owner, "help.txt")));
+    }
+
     public HelpTable table() {
-        return new HelpTable(program, ClasspathResources.text(owner, "help.txt"));
+        return tables.get();
     }
 
     /**

@@ -50,18 +50,19 @@ public final class HelpTable {
     /**
      * An option in a program's help text.
      *
+     * @param names its names, of which the last is the usual one
      * @param value the placeholder of its value; empty for a flag
      */
-    private record Option(List<String> names, String value, String summary) {
-        static Option parse(String syntax, String summary) {
-            List<String> words = List.of(syntax.split(",? "));
-            List<String> names =
-                    words.stream().filter(word -> word.startsWith("-")).toList();
-            return new Option(names, names.equals(words) ? "" : words.getLast(), summary);
-        }
-
-        boolean isListedBy(Subcommand command) {
-            return !Collections.disjoint(names, command.options);
+    public record Option(List<String> names, String value, String summary) {
+        /**
+         * Parses a line with two columns. Uses no regular expression, because {@code rados} does this at each start.
+         */
+        public static Option parse(String line) {
+            int bar = line.indexOf(" | ");
+            List<String> words = List.of(line.substring(0, bar).replace(",", "").split(" "));
+            int names = words.size() - (words.getLast().startsWith("-") ? 0 : 1);
+            String value = names == words.size() ? "" : line.substring(line.lastIndexOf(' ', bar - 1) + 1, bar);
+            return new Option(words.subList(0, names), value, line.substring(bar + " | ".length()));
         }
 
         String row() {
@@ -72,23 +73,38 @@ public final class HelpTable {
     private final String program;
     private final List<Subcommand> subcommands = new ArrayList<>();
     private final List<Option> options = new ArrayList<>();
+    private final List<Option> common = new ArrayList<>();
     private final StringBuilder overview = new StringBuilder();
 
-    HelpTable(String program, String text) {
+    public HelpTable(String program, String text) {
         this.program = program;
         for (String line : text.lines().toList()) {
             String[] columns =
                     Stream.of(line.split(" \\|(?= )")).map(String::strip).toArray(String[]::new);
             if (columns.length == 4) {
                 List<String> own = columns[1].isEmpty() ? List.of() : List.of(columns[1].split(" "));
-                subcommands.add(new Subcommand(List.of(columns[0].split(" ")), own, columns[2], columns[3]));
-                overview.append(subcommands.getLast().row());
+                add(new Subcommand(List.of(columns[0].split(" ")), own, columns[2], columns[3]));
             } else if (columns.length == 2) {
-                options.add(Option.parse(columns[0], columns[1]));
-                overview.append(isCommon(options.getLast()) ? options.getLast().row() : "");
+                Option option = Option.parse(line);
+                add(option, subcommands.stream().allMatch(c -> Collections.disjoint(option.names, c.options)));
             } else {
                 overview.append(line).append('\n');
             }
+        }
+    }
+
+    public void add(Subcommand command) {
+        subcommands.add(command);
+        overview.append(command.row());
+    }
+
+    /** Adds an option. The general help shows it if it is common to all subcommands. */
+    public void add(Option option, boolean isCommon) {
+        options.add(option);
+        if (isCommon) {
+            overview.append(common.isEmpty() ? "\nOptions of all commands:\n" : "")
+                    .append(option.row());
+            common.add(option);
         }
     }
 
@@ -161,8 +177,7 @@ public final class HelpTable {
         Stream<String> own = subcommands.stream()
                 .filter(c -> agree(c.syntax, words))
                 .flatMap(c -> Stream.concat(c.syntax.stream().skip(words.size()).limit(1), c.options.stream()));
-        Stream<String> common = options.stream().filter(this::isCommon).flatMap(option -> option.names.stream());
-        return Stream.concat(own, common);
+        return Stream.concat(own, common.stream().flatMap(option -> option.names.stream()));
     }
 
     /**
@@ -197,16 +212,15 @@ public final class HelpTable {
     }
 
     private Optional<Option> option(String name) {
-        return options.stream().filter(option -> option.names.contains(name)).findFirst();
-    }
-
-    private boolean isCommon(Option option) {
-        return subcommands.stream().noneMatch(option::isListedBy);
+        return options.stream()
+                .filter(option -> option.names.contains(name.replace('_', '-')))
+                .findFirst();
     }
 
     private static String row(String syntax, String summary) {
         String left = "  " + syntax.strip();
         int gap = FIRST_COLUMN - left.length();
-        return left + (gap < 2 ? "\n" + " ".repeat(FIRST_COLUMN) : " ".repeat(gap)) + summary + "\n";
+        return left + (gap < 2 ? "\n" + " ".repeat(FIRST_COLUMN) : " ".repeat(gap))
+                + summary.replaceAll("(?=.{85})(.{1,84}) (?=.)", "$1\n" + " ".repeat(FIRST_COLUMN)) + "\n";
     }
 }

@@ -33,29 +33,35 @@ record CsiSetup(Map<CsiDriver, Keyring> users) {
      * @throws RadosException with EAGAIN if the cluster is not ready for one of them
      */
     void run(Rados rados) {
-        CommandResult layout =
-                rados.monCommand(ClusterCommand.of("config-key exists", "key", ClusterState.RECORDS + "layout")
-                        .json());
+        CommandResult layout = ClusterCommand.of("config-key exists", "key", ClusterState.RECORDS + "layout")
+                .send(rados);
         if (layout.code() == -Errno.ENOENT) { // Until then, a new pool would not get the layout's size.
             throw RadosException.of(Errno.EAGAIN, "the servers have yet to create their pools");
         }
         layout.orThrow();
         if (users.containsKey(CsiDriver.RBD)) {
             createPool(rados, RBD_POOL);
-            run(rados, ClusterCommand.of("osd pool application enable", "pool", RBD_POOL, "app", "rbd"));
+            ClusterCommand.of("osd pool application enable", "pool", RBD_POOL, "app", "rbd")
+                    .send(rados)
+                    .orThrow();
         }
         if (users.containsKey(CsiDriver.CEPHFS)) {
             createFileSystem(rados);
         }
         for (Keyring user : users.values()) {
-            run(rados, ClusterCommand.of("auth import").withInput(Bytes.of(user.print())));
+            ClusterCommand.of("auth import")
+                    .withInput(Bytes.of(user.print()))
+                    .send(rados)
+                    .orThrow();
         }
     }
 
     private static void createFileSystem(Rados rados) {
         createPool(rados, METADATA_POOL);
         createPool(rados, DATA_POOL);
-        run(rados, ClusterCommand.of("fs new", "fs_name", FILE_SYSTEM, "metadata", METADATA_POOL, "data", DATA_POOL));
+        ClusterCommand.of("fs new", "fs_name", FILE_SYSTEM, "metadata", METADATA_POOL, "data", DATA_POOL)
+                .send(rados)
+                .orThrow();
         // The servers now start their metadata servers, for which the manager waits.
         ClusterCommand group =
                 ClusterCommand.of("fs subvolumegroup create", "vol_name", FILE_SYSTEM, "group_name", GROUP);
@@ -63,10 +69,8 @@ record CsiSetup(Map<CsiDriver, Keyring> users) {
     }
 
     private static void createPool(Rados rados, String name) {
-        run(rados, ClusterCommand.of("osd pool create", "pool", name, "pg_num", FIRST_PGS, "pg_num_min", FIRST_PGS));
-    }
-
-    private static void run(Rados rados, ClusterCommand command) {
-        rados.monCommand(command.json(), command.input()).orThrow();
+        ClusterCommand.of("osd pool create", "pool", name, "pg_num", FIRST_PGS, "pg_num_min", FIRST_PGS)
+                .send(rados)
+                .orThrow();
     }
 }

@@ -1,23 +1,20 @@
 package io.spirula.tools.deploy;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.json.Jackson;
 import io.spirula.common.types.EntityName;
+import io.spirula.host.plan.ClusterCommand;
 import io.spirula.host.setup.ClusterCommandClient;
 import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.CommandResult;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * an error.
  */
 final class RadosCommandClient implements ClusterCommandClient, AutoCloseable {
-    private static final ObjectMapper JSON = Jackson.mapper();
 
     /** The commands that the manager handles, and not the monitors. */
     private static final Set<String> MANAGER = Set.of(
@@ -56,12 +52,10 @@ final class RadosCommandClient implements ClusterCommandClient, AutoCloseable {
 
     @Override
     public JsonNode run(String prefix, Map<String, Object> arguments) {
-        Map<String, Object> command = new LinkedHashMap<>(arguments);
-        command.put("prefix", prefix);
-        command.putIfAbsent("format", "json");
+        String json = new ClusterCommand(prefix, arguments, Bytes.EMPTY).json();
         CommandResult result;
         try {
-            String json = JSON.writeValueAsString(command);
+
             result = MANAGER.contains(prefix)
                     ? connected().mgrCommand(json, Bytes.EMPTY)
                     : connected().monCommand(json);
@@ -71,18 +65,13 @@ final class RadosCommandClient implements ClusterCommandClient, AutoCloseable {
             throw e instanceof RadosException.TimedOut
                     ? new DeployException.NoQuorum(message)
                     : new DeployException(message);
-        } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException(e);
         }
         if (result.code() != 0) {
             throw new DeployException("'" + prefix + "' failed: " + result.status());
         }
-        String text = new String(result.output().toReadOnlyArray(), StandardCharsets.UTF_8);
-        try {
-            return JSON.readTree(text);
-        } catch (JsonProcessingException e) {
-            return TextNode.valueOf(text);
-        }
+        String text = result.output().utf8();
+        JsonNode tree = Jackson.treeOrMissing(text);
+        return tree.isMissingNode() && !text.isBlank() ? TextNode.valueOf(text) : tree;
     }
 
     private Rados connected() {

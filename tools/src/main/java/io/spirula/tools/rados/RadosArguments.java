@@ -4,6 +4,7 @@ import io.spirula.common.config.ArgumentReader;
 import io.spirula.common.value.InvalidValueException;
 import io.spirula.common.value.Sizes;
 import io.spirula.tools.CommandFailed;
+import io.spirula.tools.cli.HelpTable;
 import io.spirula.tools.cli.SpellingSuggestions;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -12,23 +13,62 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The parsed options and words of the {@code rados} command, which may be in any order. */
 record RadosArguments(List<String> words, Map<String, String> values, Set<String> flags) {
 
-    private static final Set<String> VALUED = Set.of("""
-            --block-size --concurrent-ios --format --input-file --lock-cookie --lock-description --lock-duration
-            --lock-tag --lock-type --max-objects --namespace --object-locator --object-size --offset --pool --prefix
-            --run-name --snap --snapid --target-locator --target-nspace --target-pool
-            """.split("\\s+"));
+    /** The options of the program itself, in the format of {@link HelpTable}. */
+    static final String OPTIONS = """
+            -v, --version | Print the version.
+            --object-locator KEY | Place the object by this key instead of its name.
+            -p, --pool POOL | The pool to work on.
+            -N, --namespace NAME | The namespace within the pool.
+            -f, --format plain|json|json-pretty | The format of the output.
+            -s, --snap SNAPSHOT | Read from the snapshot with this name.
+            -S, --snapid ID | Read from the snapshot with this number.
+            -b, --block-size BYTES | The size of each request (default: 4M).
+            --offset BYTES | Begin to write at this position, and keep the rest of the object.
+            --striper | Use striped objects, which may exceed the object size limit.
+            --all | Include all namespaces.
+            --default | Include only the default namespace, even with --all.
+            --force-full | Proceed even if the cluster is full.
+            --target-pool POOL | The pool of the copy.
+            --target-nspace NAME | The namespace of the copy.
+            --target-locator KEY | The locator key of the copy.
+            --input-file FILE | Read the value from a file.
+            --dry-run | Read the file, but write nothing.
+            --no-overwrite | Skip the objects that exist.
+            --yes-i-really-mean-it | Confirm a copy that lacks the self-managed snapshots of its pool.
+            --yes-i-really-really-mean-it | Confirm that the data is to be deleted.
+            --lock-type exclusive|shared | Whether others may hold the lock, too (default: exclusive).
+            --lock-duration SECONDS | Let the lock expire after this time.
+            --lock-cookie TEXT | Distinguishes several holders within one client.
+            --lock-tag TEXT | A tag that all holders of a shared lock must agree on.
+            --lock-description TEXT | A note that 'lock info' shows.
+            -t, --concurrent-ios N | The number of requests in flight (default: 16).
+            -O, --object-size BYTES | The size of each object (default: the block size).
+            --max-objects N | Stop after writing this many objects.
+            --run-name NAME | Distinguishes several benchmarks in one pool.
+            --no-cleanup | Keep the objects for a later read run.
+            --no-verify | Skip the check of the data that is read.
+            --no-hints | Send no allocation hints.
+            --show-time | Begin each line with the time.
+            --prefix TEXT | Delete the objects whose names begin with this text, which must begin with benchmark_data.
+            """;
 
-    private static final Set<String> FLAGS = Set.of("""
-            --all --create --default --dry-run --force-full --help -h --no-cleanup --no-hints --no-mon-config
-            --no-overwrite --no-verify --reuse-bench --show-time --version -v --write-object --yes-i-really-mean-it
-            --yes-i-really-really-mean-it --striper
-            """.split("\\s+"));
+    /** The flags that the help does not list. All but the first two are upstream Ceph's, and have no effect. */
+    private static final List<String> UNLISTED =
+            List.of("-h", "--help", "--create", "--no-mon-config", "--reuse-bench", "--write-object");
+
+    private static final Map<String, HelpTable.Option> BY_NAME = new TreeMap<>();
+
+    static {
+        for (String line : OPTIONS.split("\n")) {
+            HelpTable.Option option = HelpTable.Option.parse(line);
+            option.names().forEach(name -> BY_NAME.put(name, option));
+        }
+    }
 
     /**
      * The options of upstream Ceph's {@code rados} that select objects or keys and are not supported. They are refused,
@@ -56,12 +96,13 @@ record RadosArguments(List<String> words, Map<String, String> values, Set<String
         Set<String> flags = new HashSet<>();
         ArgumentReader line = new ArgumentReader(arguments);
         List<String> words = line.parse(word -> {
-            String option = usualSpelling(line.name());
-            if (UNSUPPORTED.contains(option.replace('_', '-'))) {
-                throw new CommandFailed("rados: " + option + " is not supported");
-            } else if (VALUED.contains(option)) {
-                values.put(option.substring("--".length()), line.value());
-            } else if (FLAGS.contains(word)) {
+            String name = line.name().replace("--object_locator", "--object-locator");
+            HelpTable.Option option = BY_NAME.get(name);
+            if (UNSUPPORTED.contains(name.replace('_', '-'))) {
+                throw new CommandFailed("rados: " + name + " is not supported");
+            } else if (option != null && !option.value().isEmpty()) {
+                values.put(option.names().getLast().substring("--".length()), line.value());
+            } else if (BY_NAME.containsKey(word) || UNLISTED.contains(word)) {
                 flags.add(word);
             } else {
                 return false; // As in upstream Ceph, an unknown option counts as a word.
@@ -98,28 +139,12 @@ record RadosArguments(List<String> words, Map<String, String> values, Set<String
         });
         for (String word : given.stream().takeWhile(w -> !w.equals("--")).toList()) {
             if (word.matches("--\\w.*") && words.contains(word)) {
-                List<String> known =
-                        Stream.concat(VALUED.stream(), FLAGS.stream()).sorted().toList();
+
                 throw new CommandFailed("rados: unknown option " + word + "; "
-                        + SpellingSuggestions.suggestion(List.of(word), known)
+                        + SpellingSuggestions.suggestion(List.of(word), BY_NAME.keySet())
                                 .orElse("write -- before such a name or value"));
             }
         }
-    }
-
-    private static String usualSpelling(String option) {
-        return switch (option) {
-            case "-p" -> "--pool";
-            case "-N" -> "--namespace";
-            case "-s" -> "--snap";
-            case "-S" -> "--snapid";
-            case "-f" -> "--format";
-            case "-b" -> "--block-size";
-            case "-O" -> "--object-size";
-            case "-t" -> "--concurrent-ios";
-            case "--object_locator" -> "--object-locator";
-            default -> option;
-        };
     }
 
     boolean has(String flag) {

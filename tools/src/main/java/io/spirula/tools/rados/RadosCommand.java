@@ -5,6 +5,7 @@ import static io.spirula.tools.rados.RadosInvocation.fetch;
 import io.spirula.common.config.CommonOptions;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.ClasspathResources;
 import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
@@ -12,6 +13,7 @@ import io.spirula.librados.RadosException;
 import io.spirula.tools.CommandFailed;
 import io.spirula.tools.ToolSupport;
 import io.spirula.tools.cli.HelpHandler;
+import io.spirula.tools.cli.HelpTable;
 import io.spirula.tools.cli.ProgramVersion;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
@@ -30,7 +32,10 @@ import java.util.function.Consumer;
  * options, texts and exit codes: Ceph's tools/rados/rados.cc.
  */
 public final class RadosCommand {
-    private static final HelpHandler HELP = new HelpHandler("rados", RadosCommand.class);
+    public static final HelpHandler HELP = new HelpHandler(
+            "rados",
+            () -> new HelpTable(
+                    "rados", ClasspathResources.text(RadosCommand.class, "help.txt") + RadosArguments.OPTIONS));
 
     private static final Set<String> WITHOUT_POOL =
             Set.of("lspools", "mkpool", "rmpool", "df", "ls", "purge", "cppool");

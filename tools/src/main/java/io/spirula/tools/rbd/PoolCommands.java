@@ -1,6 +1,6 @@
 package io.spirula.tools.rbd;
 
-import io.spirula.common.command.Json;
+import io.spirula.host.plan.ClusterCommand;
 import io.spirula.rbd.internal.ImageSpec;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -15,10 +15,9 @@ final class PoolCommands {
 
     @Command(name = "init", description = "Mark a pool as used by rbd.", footer = "rbd pool init disks")
     void init(@Parameters(paramLabel = "POOL", arity = "0..1", defaultValue = "") String pool) {
-        Json command = Json.object()
-                .put("prefix", "osd pool application enable")
-                .put("pool", rbd.ioCtx(ImageSpec.ofPool(pool)).poolName())
-                .put("app", "rbd");
-        rbd.rados().monCommand(Json.render(command, "json").utf8()).orThrow();
+        String name = rbd.ioCtx(ImageSpec.ofPool(pool)).poolName();
+        ClusterCommand.of("osd pool application enable", "pool", name, "app", "rbd")
+                .send(rbd.rados())
+                .orThrow();
     }
 }

@@ -3,6 +3,7 @@ package io.spirula.tools.rgwadmin;
 import static io.spirula.tools.rgwadmin.AdminOption.allIn;
 
 import io.spirula.rgw.admin.AdminParameters;
+import io.spirula.tools.cli.HelpTable;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -13,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * The declaration of a command of {@code radosgw-admin}. Its help and the options that it accepts follow from it.
@@ -127,16 +127,9 @@ final class AdminCommand {
         return new LinkedHashSet<>(allIn(example + " " + others + " " + argument));
     }
 
-    /** Returns picocli's model of the command, without the options of all commands. */
-    CommandSpec spec() {
-        CommandSpec spec = CommandSpec.create();
-        options().forEach(option -> spec.addOption(option.spec()));
-        spec.usageMessage()
-                .customSynopsis(("radosgw-admin " + name + " " + placeholder).strip() + " [OPTION...]")
-                .description(summary)
-                .footerHeading("%nExample:%n")
-                .footer("  radosgw-admin " + example());
-        return spec;
+    HelpTable.Subcommand help() {
+        List<String> own = options().stream().map(AdminOption::toString).toList();
+        return new HelpTable.Subcommand(List.of((name + " " + placeholder).split(" ")), own, summary, example());
     }
 
     /**

@@ -1,8 +1,7 @@
 package io.spirula.tools.rgwadmin;
 
-import io.spirula.tools.CommandFailed;
 import io.spirula.tools.cli.CephStyleParser;
-import io.spirula.tools.cli.ShellCompletion;
+import io.spirula.tools.cli.HelpTable;
 import io.spirula.tools.cli.SpellingSuggestions;
 import java.util.Collection;
 import java.util.Collections;
@@ -13,8 +12,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -24,7 +21,6 @@ import picocli.CommandLine.Model.OptionSpec;
  * models of all of them would take longer to build than a command runs.
  */
 final class AdminCommands {
-    private static final int HELP_COLUMNS = 120;
 
     /** {@link io.spirula.common.config.CommonOptions} takes most of these from a command line before it is parsed. */
     private static final String OF_ALL = "--conf --mon-host --name --id --keyring --cluster --connect-timeout "
@@ -55,17 +51,6 @@ final class AdminCommands {
                 }
             });
             return new Line(words, options);
-        }
-
-        /** Returns the words of a line that may be incomplete or invalid. */
-        static List<String> wordsOf(List<String> args) {
-            try {
-                return of(args).words.stream()
-                        .filter(word -> !word.startsWith("-"))
-                        .toList();
-            } catch (CommandFailed lastLacksItsValue) {
-                return wordsOf(args.subList(0, args.size() - 1));
-            }
         }
     }
 
@@ -132,66 +117,23 @@ final class AdminCommands {
         while (known < words.size() && !below(words.subList(0, known + 1)).isEmpty()) {
             known++;
         }
+        int depth = known;
+        List<String> next = below(words.subList(0, depth)).stream()
+                .map(command -> command.name().split(" ")[depth])
+                .distinct()
+                .toList();
         String problem = known < words.size() ? "Unrecognized argument: '" + words.get(known) + "'" : "Unknown command";
-        return "ERROR: " + problem + "\nExpected one of the following:\n  "
-                + String.join("\n  ", next(words.subList(0, known)).toList());
+        return "ERROR: " + problem + "\nExpected one of the following:\n  " + String.join("\n  ", next);
     }
 
-    /** Returns the words that may follow the beginning of a command's name. */
-    private Stream<String> next(List<String> words) {
-        return below(words).stream()
-                .map(command -> command.name().split(" ")[words.size()])
-                .distinct();
-    }
-
-    /** Returns the help of the command, or the group of commands, in a command line. */
-    String help(List<String> args) {
-        List<String> words = Line.wordsOf(args);
-        CommandSpec spec = named(words).map(AdminCommand::spec).orElseGet(() -> overview(words));
-        spec.interpolateVariables(false)
-                .usageMessage()
-                .width(HELP_COLUMNS)
-                .longOptionsMaxWidth(HELP_COLUMNS / 3)
-                .synopsisHeading("usage: ")
-                .commandListHeading("%nCommands:%n")
-                .optionListHeading("%nOptions:%n")
-                .sortOptions(false);
-        return new CommandLine(spec).setSeparator(" ").getUsageMessage(CommandLine.Help.Ansi.OFF);
-    }
-
-    private CommandSpec overview(List<String> words) {
-        List<String> group = SpellingSuggestions.nearest(words, byName.keySet())
-                .map(name -> List.of(name.split(" ")).subList(0, 1))
-                .orElse(words);
-        CommandSpec spec = CommandSpec.create();
-        for (AdminCommand command : below(below(group).isEmpty() ? List.of() : group)) {
-            CommandSpec listed = CommandSpec.create();
-            listed.usageMessage().description(command.summary());
-            spec.addSubcommand(command.name(), listed);
+    /** Returns the table from which the help and the shell's completion follow. */
+    HelpTable table() {
+        HelpTable table = new HelpTable("radosgw-admin", "usage: radosgw-admin COMMAND [OPTION...]\n\nCommands:");
+        byName.values().forEach(command -> table.add(command.help()));
+        List<AdminOption> common = AdminOption.allIn(OF_ALL);
+        for (AdminOption option : AdminOption.values()) {
+            table.add(option.help(), common.contains(option));
         }
-        if (words.isEmpty()) {
-            AdminOption.allIn(OF_ALL).forEach(option -> spec.addOption(option.spec()));
-        }
-        spec.usageMessage()
-                .customSynopsis("radosgw-admin COMMAND [OPTION...]")
-                .footer("%n'radosgw-admin COMMAND --help' shows the options of a command and an example.");
-        return spec;
-    }
-
-    /** Returns the candidates for the word at a shell's cursor. */
-    Stream<String> complete(ShellCompletion request, Map<String, String> environment) {
-        AdminOption previous = AdminOption.in(request.previous());
-        if (previous != null && !previous.placeholder().isEmpty()) {
-            return previous == AdminOption.DATA_POOL
-                    ? request.pools(environment)
-                    : ShellCompletion.choicesIn(previous.placeholder());
-        }
-        List<String> words = Line.wordsOf(request.before());
-        if (!request.isOption()) {
-            return next(words);
-        }
-        Stream<AdminOption> own =
-                Stream.concat(named(words).stream(), below(words).stream()).flatMap(each -> each.options().stream());
-        return Stream.concat(own, AdminOption.allIn(OF_ALL).stream()).map(AdminOption::toString);
+        return table;
     }
 }

@@ -2,6 +2,7 @@ package io.spirula.tools.rgwadmin;
 
 import io.spirula.common.value.Booleans;
 import io.spirula.rgw.admin.AdminParameters;
+import io.spirula.tools.cli.HelpTable;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -207,13 +208,16 @@ enum AdminOption {
         return placeholder;
     }
 
+    HelpTable.Option help() {
+        return new HelpTable.Option(
+                alias.isEmpty() ? List.of(toString()) : List.of(alias, toString()), placeholder, help);
+    }
+
     /** Returns picocli's model of the option, which holds the text of its value after parsing. */
     OptionSpec spec() {
-        OptionSpec.Builder spec = OptionSpec.builder(
-                        alias.isEmpty() ? new String[] {toString()} : new String[] {alias, toString()})
-                .description(help);
+        OptionSpec.Builder spec = OptionSpec.builder(help().names().toArray(String[]::new));
         if (!placeholder.isEmpty()) {
-            return spec.type(String.class).paramLabel(placeholder).build();
+            return spec.type(String.class).build();
         }
         // As in Ceph, a switch has a value after an equals sign, or in the next word if that is a boolean.
         return spec.type(Boolean.class)

@@ -37,8 +37,8 @@ import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.SyncLimits;
 import io.spirula.tools.CommandFailed;
 import io.spirula.tools.ToolSupport;
+import io.spirula.tools.cli.HelpHandler;
 import io.spirula.tools.cli.ProgramVersion;
-import io.spirula.tools.cli.ShellCompletion;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -127,11 +127,11 @@ public final class RadosgwAdmin {
             PrintStream out,
             PrintStream err,
             StoreOpener stores) {
-        if (ShellCompletion.answer(args, out, request -> COMMANDS.complete(request, environment))) {
+        if (new HelpHandler("radosgw-admin", COMMANDS::table).answer(args, environment, out)) {
             return 0;
         }
         if (ToolSupport.wantsHelp(args)) {
-            out.print(COMMANDS.help(args));
+            out.print(COMMANDS.table().overview());
             return 0;
         }
         if (args.contains("--version") || args.contains("-v")) {
@@ -141,7 +141,7 @@ public final class RadosgwAdmin {
         try {
             CommonOptions common = ToolSupport.clientOptions(args, environment);
             if (common.rest().isEmpty()) {
-                out.print(COMMANDS.help(List.of()));
+                out.print(COMMANDS.table().overview());
                 return 1;
             }
             Config config = common.config();

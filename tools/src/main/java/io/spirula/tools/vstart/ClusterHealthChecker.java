@@ -1,11 +1,9 @@
 package io.spirula.tools.vstart;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.spirula.common.json.Jackson;
+import io.spirula.host.plan.ClusterCommand;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,8 +13,6 @@ import org.jspecify.annotations.Nullable;
 /** Checks the health of a cluster through a client. */
 public final class ClusterHealthChecker {
     private static final Duration PAUSE = Duration.ofMillis(100);
-
-    private static final ObjectMapper JSON = Jackson.mapper();
 
     private ClusterHealthChecker() {}
 
@@ -63,7 +59,7 @@ public final class ClusterHealthChecker {
      * null.
      */
     static @Nullable String missing(Rados rados, int osds) {
-        JsonNode status = command(rados, "status");
+        JsonNode status = ClusterCommand.of("status").ask(rados);
         JsonNode map = status.path("osdmap");
         int up = map.path("num_up_osds").asInt();
         int in = map.path("num_in_osds").asInt();
@@ -85,16 +81,5 @@ public final class ClusterHealthChecker {
             }
         }
         return troubles.isEmpty() ? null : String.join(", ", troubles);
-    }
-
-    static JsonNode command(Rados rados, String prefix) {
-        try {
-            return JSON.readTree(rados.monCommand("{\"prefix\":\"" + prefix + "\",\"format\":\"json\"}")
-                    .orThrow()
-                    .output()
-                    .toReadOnlyArray());
-        } catch (IOException e) {
-            throw new VstartException("the answer to '" + prefix + "' is not valid JSON: " + e.getMessage());
-        }
     }
 }

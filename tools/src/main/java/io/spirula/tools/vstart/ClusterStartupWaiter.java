@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.types.EntityName;
+import io.spirula.host.plan.ClusterCommand;
 import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
@@ -90,8 +91,8 @@ record ClusterStartupWaiter(ClusterDirectory clusterDir, List<DaemonProcess> dae
                 while (wait.hasTime()) {
                     requireRunning(chosen);
                     ClusterStartupStatus state = new ClusterStartupStatus(
-                            ClusterHealthChecker.command(rados, "status"),
-                            ClusterHealthChecker.command(rados, "osd dump"));
+                            ClusterCommand.of("status").ask(rados),
+                            ClusterCommand.of("osd dump").ask(rados));
                     if (wait.isOver(state)) {
                         return state.complaints();
                     }
@@ -154,7 +155,7 @@ record ClusterStartupWaiter(ClusterDirectory clusterDir, List<DaemonProcess> dae
     /** Returns the cluster's health status, or the reason why it is unknown. */
     String health() {
         try (Rados rados = connect(Duration.ofSeconds(3))) {
-            JsonNode health = ClusterHealthChecker.command(rados, "health");
+            JsonNode health = ClusterCommand.of("health").ask(rados);
             return health.path("status").asText();
         } catch (RadosException e) {
             return "no monitor answers: " + e.getMessage();

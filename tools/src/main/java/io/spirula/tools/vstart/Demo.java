@@ -2,10 +2,10 @@ package io.spirula.tools.vstart;
 
 import static io.spirula.common.format.ShellWords.quoted;
 
-import io.spirula.common.command.Json;
 import io.spirula.common.daemon.SecretOutput;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.s3.S3ClientException;
+import io.spirula.host.plan.ClusterCommand;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
@@ -83,9 +83,10 @@ record Demo(ClusterDirectory clusterDir, Path bin, PrintStream out) {
     private void store(Rados rados, Path file) throws IOException {
         String name = "demo/" + file.getFileName().toString();
         Bytes data = Bytes.wrap(Files.readAllBytes(file));
-        command(rados, "osd pool create", Json.object().put("pool", FILES));
-        Json application = Json.object().put("pool", FILES).put("app", "demo").put("yes_i_really_mean_it", true);
-        command(rados, "osd pool application enable", application);
+        ClusterCommand.of("osd pool create", "pool", FILES).send(rados).orThrow();
+        ClusterCommand.of("osd pool application enable", "pool", FILES, "app", "demo", "yes_i_really_mean_it", true)
+                .send(rados)
+                .orThrow();
         rados.waitForLatestOsdMap();
         IoCtx pool = rados.ioCtx(FILES);
         pool.writeFull(name, data.toArray());
@@ -103,16 +104,6 @@ record Demo(ClusterDirectory clusterDir, Path bin, PrintStream out) {
             throw new VstartException("vstart: " + action + " '" + FILES + "', but read other bytes back");
         }
         out.println(action + " '" + FILES + "' and read the same " + read.size() + " bytes back");
-    }
-
-    /**
-     * Runs a monitor command.
-     *
-     * @throws RadosException if the monitors refuse the command
-     */
-    private static void command(Rados rados, String prefix, Json arguments) {
-        String json = Json.render(arguments.put("prefix", prefix), "json").utf8();
-        rados.monCommand(json).orThrow();
     }
 
     private String environment() {

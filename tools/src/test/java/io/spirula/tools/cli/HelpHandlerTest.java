@@ -62,7 +62,7 @@ class HelpHandlerTest {
 
     static Stream<HelpHandler> programs() {
         return Stream.of(
-                new HelpHandler("rados", RadosCommand.class),
+                RadosCommand.HELP,
                 new HelpHandler("ceph-objectstore-tool", ObjectstoreTool.class),
                 new HelpHandler("ceph-monstore-tool", MonstoreTool.class),
                 new HelpHandler("ceph-erasure-code-tool", ErasureCodeTool.class));

@@ -1,7 +1,16 @@
 package io.spirula.host.plan;
 
-import io.spirula.common.command.Json;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.json.Jackson;
+import io.spirula.librados.CommandResult;
+import io.spirula.librados.Rados;
+import io.spirula.librados.RadosException;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,13 +53,51 @@ public record ClusterCommand(String prefix, Map<String, Object> arguments, Bytes
         return new ClusterCommand(prefix, arguments, bytes);
     }
 
-    /** Returns the command as the monitors take it. It asks for an answer in JSON. */
+    /** Returns the command as the monitors take it. It asks for an answer in JSON, unless it names another format. */
     public String json() {
-        Json json = Json.object().put("prefix", prefix).put("format", "json");
-        // The monitors refuse a CephFloat without a point, which is how Json writes whole numbers.
-        arguments.forEach(
-                (name, value) -> json.put(name, value instanceof Double real ? Json.raw(real.toString()) : value));
-        return Json.render(json, "json").utf8();
+        Map<String, Object> all = new LinkedHashMap<>();
+        all.put("prefix", prefix);
+        all.put("format", "json");
+        all.putAll(arguments);
+        return json(all);
+    }
+
+    /** Converts a command's prefix and arguments to the JSON object that daemons expect. Loads no mapper. */
+    public static String json(Map<String, Object> members) {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator out = Jackson.factory().createGenerator(text)) {
+            out.writeStartObject();
+            for (Map.Entry<String, Object> member : members.entrySet()) {
+                out.writeFieldName(member.getKey());
+                write(out, member.getValue());
+            }
+            out.writeEndObject();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return text.toString();
+    }
+
+    private static void write(JsonGenerator out, Object value) throws IOException {
+        if (value instanceof Collection<?> list) {
+            out.writeStartArray();
+            for (Object element : list) {
+                write(out, element);
+            }
+            out.writeEndArray();
+        } else {
+            out.writeObject(value instanceof Number || value instanceof Boolean ? value : value.toString());
+        }
+    }
+
+    /** Sends the command to the monitors, and waits for the result. */
+    public CommandResult send(Rados rados) {
+        return rados.monCommand(json(), input);
+    }
+
+    /** Runs the command, and returns its parsed output. Throws {@link RadosException} if it fails. */
+    public JsonNode ask(Rados rados) {
+        return ClusterState.parse(send(rados));
     }
 
     /** Leaves out the input, which may be secret. */

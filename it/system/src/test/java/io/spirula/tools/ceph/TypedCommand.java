@@ -1,5 +1,6 @@
 package io.spirula.tools.ceph;
 
+import io.spirula.host.plan.ClusterCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -39,7 +40,7 @@ public record TypedCommand(String json, boolean forManager, boolean changes) {
             throw new IllegalArgumentException(complaints.toString(StandardCharsets.UTF_8));
         }
         return new TypedCommand(
-                CommandJson.write(found.arguments()),
+                ClusterCommand.json(found.arguments()),
                 found.signature().has(CommandSignature.MGR),
                 found.signature().permission().contains("w"));
     }
