@@ -1,5 +1,6 @@
 package io.spirula.tools;
 
+import io.spirula.common.types.Errno;
 import java.io.PrintStream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,24 @@ public final class CommandFailed extends RuntimeException {
     /** Creates a failure without a message, because the command has printed all that there is to say. */
     public CommandFailed(int exitCode) {
         this.exitCode = exitCode;
+    }
+
+    /** Returns the failure with the exit code EINVAL. */
+    public static CommandFailed invalid(String message) {
+        return new CommandFailed(Errno.EINVAL, message);
+    }
+
+    /** Returns the failure with the exit code ENOENT. */
+    public static CommandFailed notFound(String message) {
+        return new CommandFailed(Errno.ENOENT, message);
+    }
+
+    /** Returns a value. If it is null, ends the command with a message and the exit code ENOENT. */
+    public static <T> T found(@Nullable T value, String message) {
+        if (value == null) {
+            throw notFound(message);
+        }
+        return value;
     }
 
     /** Returns a value. If it is null, ends the command with a message and exit code 1. */

@@ -31,7 +31,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -126,8 +125,7 @@ final class ConsoleSetup {
         if (gateway != asked) {
             asked = gateway;
             lookup = gateway.rootKeys().get();
-            Futures.await(lookup.handle((keys, error) -> true)
-                    .completeOnTimeout(false, LOOKUP_TIME.toMillis(), TimeUnit.MILLISECONDS));
+            Futures.completesWithin(lookup, LOOKUP_TIME);
         }
         if (!lookup.isDone()) {
             return;

@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** This machine's address and ports. */
-final class HostNetwork {
+public final class HostNetwork {
     private static final int CONNECT_MILLIS = 2000;
 
     /** An address from RFC 5737 that nobody has, so that only the default route leads to it. */
@@ -142,7 +142,7 @@ final class HostNetwork {
     }
 
     /** Returns why nothing can listen on a port, or nothing if it is free. */
-    static Optional<String> whyTaken(InetAddress address, int port) {
+    public static Optional<String> whyTaken(InetAddress address, int port) {
         try (ServerSocket socket = new ServerSocket()) {
             socket.bind(new InetSocketAddress(address, port));
             return Optional.empty();
@@ -160,7 +160,7 @@ final class HostNetwork {
     }
 
     /** Returns whether a process listens at an address. */
-    static boolean answers(EntityAddr address) {
+    public static boolean answers(EntityAddr address) {
         try (Socket socket = new Socket()) {
             socket.connect(address.toSocketAddress(), CONNECT_MILLIS);
             return true;

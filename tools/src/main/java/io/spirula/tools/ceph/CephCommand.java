@@ -1,5 +1,6 @@
 package io.spirula.tools.ceph;
 
+import io.spirula.common.command.CommandSpec;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.format.TimeFormats;
@@ -291,7 +292,7 @@ public final class CephCommand {
             return new CommandResult(-Errno.EINVAL, "invalid command", Bytes.EMPTY);
         }
         boolean managers =
-                found.signature().has(CommandSignature.MGR) && target.service().equals("mon");
+                found.signature().has(CommandSpec.MGR) && target.service().equals("mon");
         return send(link, managers ? CommandTarget.MANAGER : target, found.arguments());
     }
 

@@ -1,5 +1,6 @@
 package io.spirula.tools.ceph;
 
+import io.spirula.common.command.CommandSpec;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -142,7 +143,7 @@ final class CephHelp {
         CommandSignature only = null;
         int matching = 0;
         for (CommandSignature command : commands) {
-            if (command.has(CommandSignature.OBSOLETE) || command.has(CommandSignature.HIDDEN)) {
+            if (command.has(CommandSpec.OBSOLETE) || command.has(CommandSpec.HIDDEN)) {
                 continue;
             }
             int place = placeOfLastWord(command, words);

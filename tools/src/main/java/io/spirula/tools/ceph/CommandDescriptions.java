@@ -26,7 +26,7 @@ final class CommandDescriptions {
         try (JsonParser in = Jackson.factory().createParser(json)) {
             expect(in.nextToken(), JsonToken.START_OBJECT);
             while (in.nextToken() == JsonToken.FIELD_NAME) {
-                expect(in.nextToken(), JsonToken.START_OBJECT);
+                in.nextToken();
                 all.add(signature(in));
             }
         }
@@ -34,17 +34,8 @@ final class CommandDescriptions {
     }
 
     private static CommandSignature signature(JsonParser in) throws IOException {
-        List<ArgumentDescriptor> arguments = List.of();
-        Map<String, String> fields = new HashMap<>();
-        while (in.nextToken() == JsonToken.FIELD_NAME) {
-            String field = in.currentName();
-            if (in.nextToken() == JsonToken.START_ARRAY && field.equals("sig")) {
-                arguments = arguments(in);
-            } else {
-                in.skipChildren();
-                fields.put(field, in.getText());
-            }
-        }
+        List<ArgumentDescriptor> arguments = new ArrayList<>();
+        Map<String, String> fields = fields(in, arguments);
         return new CommandSignature(
                 arguments,
                 fields.getOrDefault("help", ""),
@@ -52,24 +43,22 @@ final class CommandDescriptions {
                 Integer.parseInt(fields.getOrDefault("flags", "0")));
     }
 
-    private static List<ArgumentDescriptor> arguments(JsonParser in) throws IOException {
-        List<ArgumentDescriptor> arguments = new ArrayList<>();
-        for (JsonToken token = in.nextToken(); token != JsonToken.END_ARRAY; token = in.nextToken()) {
-            if (token == JsonToken.VALUE_STRING) {
-                arguments.add(ArgumentDescriptor.prefix(in.getText()));
-                continue;
+    /** Returns the members of an object as texts. Adds the elements of its member {@code sig} to {@code arguments}. */
+    private static Map<String, String> fields(JsonParser in, List<ArgumentDescriptor> arguments) throws IOException {
+        expect(in.currentToken(), JsonToken.START_OBJECT);
+        Map<String, String> fields = new HashMap<>();
+        while (in.nextToken() == JsonToken.FIELD_NAME) {
+            String field = in.currentName();
+            if (in.nextToken() == JsonToken.START_ARRAY && field.equals("sig")) {
+                while (in.nextToken() != JsonToken.END_ARRAY) {
+                    boolean isWord = in.hasToken(JsonToken.VALUE_STRING);
+                    arguments.add(isWord ? ArgumentDescriptor.prefix(in.getText()) : argument(fields(in, arguments)));
+                }
+            } else {
+                fields.put(field, in.skipChildren().getText());
             }
-            expect(token, JsonToken.START_OBJECT);
-            Map<String, String> fields = new HashMap<>();
-            while (in.nextToken() == JsonToken.FIELD_NAME) {
-                String field = in.currentName();
-                in.nextToken();
-                in.skipChildren();
-                fields.put(field, in.getText());
-            }
-            arguments.add(argument(fields));
         }
-        return arguments;
+        return fields;
     }
 
     private static ArgumentDescriptor argument(Map<String, String> fields) throws IOException {

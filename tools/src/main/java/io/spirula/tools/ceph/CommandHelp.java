@@ -2,6 +2,7 @@ package io.spirula.tools.ceph;
 
 import static java.util.stream.Collectors.joining;
 
+import io.spirula.common.command.CommandSpec;
 import io.spirula.common.types.Errno;
 import io.spirula.tools.CommandFailed;
 import io.spirula.tools.cli.BestEffortClusterClient;
@@ -63,7 +64,7 @@ final class CommandHelp {
         for (int count = words.size(); count > 0; count--) {
             String name = String.join(" ", words.subList(0, count));
             List<CommandSignature> named = commands.stream()
-                    .filter(c -> !c.has(CommandSignature.OBSOLETE) && c.name().equals(name))
+                    .filter(c -> !c.has(CommandSpec.OBSOLETE) && c.name().equals(name))
                     .toList();
             List<CommandSignature> below = commands.stream()
                     .filter(c -> c.isShown() && c.name().startsWith(name + " "))

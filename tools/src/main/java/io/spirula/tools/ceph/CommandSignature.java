@@ -1,5 +1,6 @@
 package io.spirula.tools.ceph;
 
+import io.spirula.common.command.CommandSpec;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -8,10 +9,6 @@ import java.util.stream.Collectors;
  * {@code get_command_descriptions}.
  */
 record CommandSignature(List<ArgumentDescriptor> arguments, String help, String permission, int flags) {
-    static final int OBSOLETE = 2;
-    static final int DEPRECATED = 4;
-    static final int MGR = 8;
-    static final int HIDDEN = 32;
 
     boolean has(int flag) {
         return (flags & flag) != 0;
@@ -35,6 +32,6 @@ record CommandSignature(List<ArgumentDescriptor> arguments, String help, String 
 
     /** Returns whether the help and the suggestions show the command. */
     boolean isShown() {
-        return !has(OBSOLETE | DEPRECATED | HIDDEN);
+        return !has(CommandSpec.OBSOLETE | CommandSpec.DEPRECATED | CommandSpec.HIDDEN);
     }
 }

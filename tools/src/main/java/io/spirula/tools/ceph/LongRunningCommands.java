@@ -4,7 +4,6 @@ import io.spirula.common.env.Futures;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -30,18 +29,11 @@ final class LongRunningCommands {
     static <T> T await(
             CompletableFuture<T> result, Duration interval, Supplier<String> poll, Consumer<String> progress) {
         long began = System.nanoTime();
-        while (!finishesWithin(result, interval)) {
+        while (!Futures.completesWithin(result, interval)) {
             String state = poll.get();
             progress.accept(
                     "after " + Duration.ofNanos(System.nanoTime() - began).toSeconds() + " s: " + state);
         }
         return Futures.await(result);
-    }
-
-    /** Returns whether a future completes in time, with a result or a failure. */
-    private static boolean finishesWithin(CompletableFuture<?> future, Duration time) {
-        return future.handle((_, _) -> true)
-                .completeOnTimeout(false, time.toNanos(), TimeUnit.NANOSECONDS)
-                .join();
     }
 }

@@ -1,5 +1,6 @@
 package io.spirula.tools.ceph;
 
+import io.spirula.common.command.CommandSpec;
 import io.spirula.tools.ceph.ArgumentError.Kind;
 import io.spirula.tools.cli.SpellingSuggestions;
 import java.io.PrintStream;
@@ -48,7 +49,7 @@ record TypedCommandResolver(List<CommandSignature> commands, PrintStream err) {
     /** Returns a "did you mean" error message if the words look like a misspelled command. Returns empty otherwise. */
     static Optional<String> suggestion(List<CommandSignature> commands, List<String> words) {
         List<String> names = commands.stream()
-                .filter(c -> !c.has(CommandSignature.OBSOLETE))
+                .filter(c -> !c.has(CommandSpec.OBSOLETE))
                 .map(CommandSignature::name)
                 .toList();
         return SpellingSuggestions.suggestion(words, names).map(question -> "no valid command found; " + question);
@@ -61,7 +62,7 @@ record TypedCommandResolver(List<CommandSignature> commands, PrintStream err) {
         double bestCount = 0;
         List<CommandSignature> best = new ArrayList<>();
         for (CommandSignature command : commands) {
-            if (command.has(CommandSignature.OBSOLETE)) {
+            if (command.has(CommandSpec.OBSOLETE)) {
                 continue;
             }
             double count = CommandMatcher.matchCount(command, words, true);

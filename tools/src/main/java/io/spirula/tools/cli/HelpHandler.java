@@ -7,7 +7,6 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Handles shell completion, {@code --version} and the {@code --help} of a subcommand, for the tools that copy the
@@ -53,15 +52,20 @@ public record HelpHandler(String program, Supplier<HelpTable> tables) {
     }
 
     /**
-     * Handles shell completion and {@code --version} for a program without subcommands, whose options are taken from
-     * its usage text. Returns whether it did.
+     * Handles shell completion, {@code --version} and {@code --help} for a program without subcommands, whose options
+     * are taken from its usage text. Returns whether it did.
      */
     public static boolean answerFromUsage(Supplier<String> usage, List<String> args, PrintStream out) {
-        return ShellCompletion.answer(
+        if (ShellCompletion.answer(
                         args,
                         out,
-                        request -> request.isOption() ? ShellCompletion.optionsIn(usage.get()) : Stream.empty())
-                || version(args, out);
+                        request -> ShellCompletion.optionsIn(usage.get()).filter(_ -> request.isOption()))
+                || version(args, out)) {
+            return true;
+        }
+        boolean wantsHelp = ToolSupport.wantsHelp(beforeDashes(args));
+        out.print(wantsHelp ? usage.get() : "");
+        return wantsHelp;
     }
 
     /**

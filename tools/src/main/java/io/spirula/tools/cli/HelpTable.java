@@ -136,8 +136,14 @@ public final class HelpTable {
                 .filter(c -> agree(c.words(), words) || words.containsAll(c.words()) && agree(c.syntax, words))
                 .toList();
         if (named.isEmpty()) {
+            List<String> names = subcommands.stream().map(Subcommand::name).toList();
+            String group = SpellingSuggestions.nearest(words, names).orElse("") + " ";
+            String rows = subcommands.stream()
+                    .filter(c -> c.name().startsWith(group))
+                    .map(Subcommand::row)
+                    .collect(joining());
             return suggestion(words)
-                    .map(question -> "no such command; " + question + "\n")
+                    .map(question -> "no such command; " + question + "\n" + rows)
                     .orElse("");
         }
         return named.stream()

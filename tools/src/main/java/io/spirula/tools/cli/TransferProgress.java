@@ -1,10 +1,8 @@
 package io.spirula.tools.cli;
 
+import io.spirula.common.daemon.SecretOutput;
 import io.spirula.common.format.NumberFormats;
-import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 
 /** Shows the progress of a long transfer on a terminal. Prints nothing if there is no terminal. */
 public final class TransferProgress implements AutoCloseable {
@@ -15,7 +13,7 @@ public final class TransferProgress implements AutoCloseable {
     private final PrintStream out;
     private final String what;
     private final long total;
-    private final boolean visible = isTerminal();
+    private final boolean visible = SecretOutput.isTerminal(2);
     private final long started = System.nanoTime();
     private long shown;
 
@@ -28,15 +26,6 @@ public final class TransferProgress implements AutoCloseable {
         this.out = out;
         this.what = what;
         this.total = total;
-    }
-
-    private static boolean isTerminal() {
-        try {
-            Path target = Files.readSymbolicLink(Path.of("/proc/self/fd/2"));
-            return target.startsWith("/dev/pts") || target.startsWith("/dev/tty");
-        } catch (IOException | UnsupportedOperationException e) {
-            return false;
-        }
     }
 
     /** Shows how many bytes have been transferred. */

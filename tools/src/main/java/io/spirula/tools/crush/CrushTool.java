@@ -21,7 +21,6 @@ import io.spirula.crush.Rule;
 import io.spirula.crush.text.CrushCompileException;
 import io.spirula.tools.BinaryFiles;
 import io.spirula.tools.CommandFailed;
-import io.spirula.tools.ToolSupport;
 import io.spirula.tools.cli.HelpHandler;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -33,7 +32,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * The {@code crushtool} command, which builds, compiles, edits, prints and tests CRUSH maps. Ceph:
@@ -74,11 +72,7 @@ public final class CrushTool {
             return 1;
         }
         try {
-            if (ToolSupport.wantsHelp(
-                    Stream.of(args).takeWhile(word -> !word.equals("--")).toList())) {
-                out.print(ClasspathResources.text(CrushTool.class, "usage.txt"));
-                return 0;
-            }
+
             if (java.util.Arrays.asList(args).contains("--help-output")) {
                 out.print(ClasspathResources.text(CrushTool.class, "help-output.txt"));
                 return 0;

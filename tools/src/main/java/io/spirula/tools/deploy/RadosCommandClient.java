@@ -2,6 +2,7 @@ package io.spirula.tools.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.spirula.common.command.CommandSpec;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
@@ -13,10 +14,12 @@ import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.CommandResult;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
+import io.spirula.mgr.daemon.MgrDaemon;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,22 +29,10 @@ import org.jspecify.annotations.Nullable;
 final class RadosCommandClient implements ClusterCommandClient, AutoCloseable {
 
     /** The commands that the manager handles, and not the monitors. */
-    private static final Set<String> MANAGER = Set.of(
-            "crash archive",
-            "crash ls-new",
-            "device ls",
-            "osd destroy",
-            "osd df",
-            "osd purge",
-            "osd ok-to-stop",
-            "osd ok-to-replace",
-            "osd safe-to-destroy",
-            "pg dump",
-            "rgw gateway ls",
-            "rgw gateway rm",
-            "service dump",
-            "service status",
-            "what-if");
+    private static final Set<String> MANAGER = MgrDaemon.specs()
+            .filter(CommandSpec::isForManager)
+            .map(CommandSpec::prefix)
+            .collect(Collectors.toSet());
 
     private final Path conf;
     private @Nullable Rados rados;

@@ -7,7 +7,6 @@ import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.Option;
 import io.spirula.common.config.OptionTable;
 import io.spirula.common.types.EntityType;
-import io.spirula.tools.ToolSupport;
 import io.spirula.tools.cli.HelpHandler;
 import io.spirula.tools.cli.ProgramVersion;
 import java.io.PrintStream;
@@ -87,10 +86,7 @@ record HelpAndVersionOptions(EntityType type, PrintStream out, PrintStream err) 
             out.println(ProgramVersion.cephLine());
             return 0;
         }
-        if (ToolSupport.wantsHelp(options)) {
-            out.print(usage());
-            return 0;
-        }
+
         if (options.stream().noneMatch(word -> word.replace('_', '-').startsWith("--show-config"))) {
             return -1;
         }

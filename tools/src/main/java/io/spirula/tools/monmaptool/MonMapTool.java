@@ -112,9 +112,6 @@ public final class MonMapTool {
         if (args.isEmpty()) {
             err.println(ME + "-h or --help for usage");
             return 1;
-        } else if (ToolSupport.wantsHelp(args)) {
-            out.print(parser.usage());
-            return 0;
         }
         try {
             CommonOptions common = ToolSupport.clientOptions(args, environment);

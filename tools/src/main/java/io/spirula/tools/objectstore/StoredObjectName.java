@@ -1,8 +1,6 @@
 package io.spirula.tools.objectstore;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.json.Jackson;
 import io.spirula.common.json.JsonFormatter;
@@ -18,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * @param collection the collection, or null if only the object was given
  */
 record StoredObjectName(@Nullable CollectionId collection, ObjectId object) {
-    private static final ObjectMapper JSON = Jackson.mapper();
 
     /**
      * Parses the name of an object. Returns null if it has another form.
@@ -26,12 +23,7 @@ record StoredObjectName(@Nullable CollectionId collection, ObjectId object) {
      * @throws IllegalArgumentException if the id of the placement group is invalid
      */
     static @Nullable StoredObjectName parse(String text) {
-        JsonNode node;
-        try {
-            node = JSON.readTree(text);
-        } catch (JsonProcessingException e) {
-            return null;
-        }
+        JsonNode node = Jackson.treeOrMissing(text);
         boolean pair = node.isArray() && node.size() == 2;
         JsonNode object = pair ? node.get(1) : node;
         if (!object.isObject() || !object.has("oid")) {

@@ -71,7 +71,7 @@ public final class OsdMapTool {
     /** Runs the command and returns its exit code. */
     public static int run(String[] args, PrintStream out, PrintStream err) {
         if (HelpHandler.answerFromUsage(() -> UsageText.TEXT + UsageText.OURS, List.of(args), out)) {
-            return 0;
+            return ToolSupport.wantsHelp(List.of(args)) ? FAILURE : 0; // As in upstream Ceph, help is a failure.
         }
         if (args.length == 0) {
             err.println(ME + "-h or --help for usage");
@@ -105,11 +105,7 @@ public final class OsdMapTool {
     }
 
     private void run() {
-        if (options.help) {
-            out.print(UsageText.TEXT);
-            out.print(UsageText.OURS);
-            throw new CommandFailed(FAILURE);
-        }
+
         if (!options.unsupported.isEmpty()) {
             throw fail(options.unsupported + " is not supported");
         }

@@ -17,9 +17,6 @@ final class OsdMapToolOptions {
     @Unmatched
     List<String> files = new ArrayList<>();
 
-    @Option(names = {"-h", "--help"})
-    boolean help;
-
     @Option(names = {"-p", "--print"})
     boolean print;
 

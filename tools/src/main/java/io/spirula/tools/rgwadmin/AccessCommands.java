@@ -1,5 +1,6 @@
 package io.spirula.tools.rgwadmin;
 
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.Role;
@@ -8,6 +9,7 @@ import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.AccessRules;
 import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.operation.DefaultOwnership;
+import io.spirula.tools.CommandFailed;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -54,8 +56,8 @@ final class AccessCommands {
 
     /** Fails unless all gateways know MinIO's access rules. */
     static void requireMinioRules(AdminInvocation session) {
-        if (!AdminInvocation.await(AccessRules.isMinioSupported(session.gateway()))) {
-            throw AdminCommandFailed.invalid("ERROR: " + AccessRules.UPGRADE_ADVICE);
+        if (!Futures.await(AccessRules.isMinioSupported(session.gateway()))) {
+            throw CommandFailed.invalid("ERROR: " + AccessRules.UPGRADE_ADVICE);
         }
     }
 
@@ -64,7 +66,7 @@ final class AccessCommands {
             AccessRules wanted = Stream.of(AccessRules.values())
                     .filter(rules -> rules.toString().equals(session.text("rules")))
                     .findAny()
-                    .orElseThrow(() -> AdminCommandFailed.invalid("ERROR: --rules is s3 or minio"));
+                    .orElseThrow(() -> CommandFailed.invalid("ERROR: --rules is s3 or minio"));
             if (wanted == AccessRules.MINIO) {
                 requireMinioRules(session);
             }
@@ -88,7 +90,7 @@ final class AccessCommands {
     private static void showOwnership(AdminInvocation session) {
         Optional<DefaultOwnership> chosen = session.has("bucket")
                 ? Optional.of(DefaultOwnership.of(session.bucket()))
-                : AdminInvocation.await(DefaultOwnership.chosen(session.gateway()));
+                : Futures.await(DefaultOwnership.chosen(session.gateway()));
         session.showObject("ownership", out -> {
             out.put("object_owner", chosen.orElse(DefaultOwnership.BUCKET_OWNER).toString());
             if (session.has("bucket")) {
@@ -103,11 +105,11 @@ final class AccessCommands {
 
     private static void setOwnership(AdminInvocation session) {
         DefaultOwnership wanted = DefaultOwnership.named(session.required("object-owner"))
-                .orElseThrow(() -> AdminCommandFailed.invalid("ERROR: --object-owner is bucket-owner or uploader"));
+                .orElseThrow(() -> CommandFailed.invalid("ERROR: --object-owner is bucket-owner or uploader"));
         // A gateway of 0.1.0 would go on treating the uploader as the owner.
         if (wanted == DefaultOwnership.BUCKET_OWNER
-                && !AdminInvocation.await(session.gateway().keyRing().excludesOldRelease())) {
-            throw AdminCommandFailed.invalid("ERROR: bucket-owner needs 'radosgw-admin upgrade finalize' in all zones");
+                && !Futures.await(session.gateway().keyRing().excludesOldRelease())) {
+            throw CommandFailed.invalid("ERROR: bucket-owner needs 'radosgw-admin upgrade finalize' in all zones");
         }
         if (session.has("bucket")) {
             Bucket bucket = session.bucket();

@@ -1,8 +1,9 @@
 package io.spirula.tools.rgwadmin;
 
+import io.spirula.tools.CommandFailed;
 import java.util.function.Consumer;
 
-/** The code of a command, by what must be opened for it. It throws an {@link AdminCommandFailed} to fail. */
+/** The code of a command, by what must be opened for it. It throws a {@link CommandFailed} to fail. */
 sealed interface AdminAction {
     /** Works on the users and buckets of a cluster or of a standalone gateway. */
     @FunctionalInterface

@@ -3,6 +3,7 @@ package io.spirula.tools.rgwadmin;
 import static io.spirula.tools.rgwadmin.AdminOption.allIn;
 
 import io.spirula.rgw.admin.AdminParameters;
+import io.spirula.tools.CommandFailed;
 import io.spirula.tools.cli.HelpTable;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -141,7 +142,7 @@ final class AdminCommand {
         Map<AdminOption, String> given = new EnumMap<>(options);
         if (words.size() > (argument.isEmpty() ? 0 : 1)
                 || !words.isEmpty() && given.put(allIn(argument).getFirst(), words.getFirst()) != null) {
-            throw new AdminCommandFailed(1, "Command not found: " + name + " " + String.join(" ", words));
+            throw new CommandFailed("Command not found: " + name + " " + String.join(" ", words));
         }
         refusals.forEach((refused, advice) -> refuse(among(given, refused), advice));
         exclusions.forEach((some, excluded) -> {
@@ -182,7 +183,7 @@ final class AdminCommand {
 
     private void refuse(List<AdminOption> ignored, String advice) {
         if (!ignored.isEmpty()) {
-            throw AdminCommandFailed.invalid("ERROR: invalid flag " + ignored.getFirst() + ": '" + name
+            throw CommandFailed.invalid("ERROR: invalid flag " + ignored.getFirst() + ": '" + name
                     + "' would ignore it, so nothing was done; " + advice);
         }
     }

@@ -1,5 +1,6 @@
 package io.spirula.tools.rgwadmin;
 
+import io.spirula.tools.CommandFailed;
 import io.spirula.tools.cli.CephStyleParser;
 import io.spirula.tools.cli.HelpTable;
 import io.spirula.tools.cli.SpellingSuggestions;
@@ -43,7 +44,12 @@ final class AdminCommands {
                 }
             }
             mentioned.values().forEach(spec::addOption);
-            List<String> words = new CephStyleParser(spec).greedy().parse(args).unmatched();
+            List<String> words;
+            try {
+                words = new CephStyleParser(spec).greedy().parse(args).unmatched();
+            } catch (CommandFailed e) { // Unlike Ceph's map tools, this program prints no empty line after the message.
+                throw new CommandFailed(String.valueOf(e.getMessage()).strip());
+            }
             Map<AdminOption, String> options = new EnumMap<>(AdminOption.class);
             mentioned.forEach((option, model) -> {
                 if (model.getValue() instanceof String value) {
@@ -82,24 +88,24 @@ final class AdminCommands {
         Line line = Line.of(args);
         for (String word : line.words) {
             if (word.startsWith("-")) {
-                throw AdminCommandFailed.invalid("ERROR: invalid flag " + word.split("=", 2)[0]);
+                throw CommandFailed.invalid("ERROR: invalid flag " + word.split("=", 2)[0]);
             }
         }
         Map<AdminOption, String> given = new EnumMap<>(line.options);
         given.replaceAll(AdminOption::canonical);
         if ("".equals(given.get(AdminOption.UID))) {
-            throw new AdminCommandFailed(1, "no value for uid");
+            throw new CommandFailed("no value for uid");
         }
         if (given.containsKey(AdminOption.ACCESS_KEY) && "true".equals(given.get(AdminOption.GEN_ACCESS_KEY))) {
-            throw AdminCommandFailed.invalid("ERROR: key parameter conflict, --access-key & --gen-access-key");
+            throw CommandFailed.invalid("ERROR: key parameter conflict, --access-key & --gen-access-key");
         }
         if (given.containsKey(AdminOption.SECRET_KEY) && "true".equals(given.get(AdminOption.GEN_SECRET))) {
-            throw AdminCommandFailed.invalid("ERROR: key parameter conflict, --secret & --gen-secret");
+            throw CommandFailed.invalid("ERROR: key parameter conflict, --secret & --gen-secret");
         }
         if (!List.of("", "json", "xml").contains(given.getOrDefault(AdminOption.FORMAT, ""))) {
-            throw new AdminCommandFailed(1, "unrecognized format: " + given.get(AdminOption.FORMAT));
+            throw new CommandFailed("unrecognized format: " + given.get(AdminOption.FORMAT));
         }
-        AdminCommand command = named(line.words).orElseThrow(() -> new AdminCommandFailed(1, unknown(line.words)));
+        AdminCommand command = named(line.words).orElseThrow(() -> new CommandFailed(unknown(line.words)));
         List<String> rest = line.words.subList(command.name().split(" ").length, line.words.size());
         return new AdminArguments(command, command.accept(rest, given));
     }

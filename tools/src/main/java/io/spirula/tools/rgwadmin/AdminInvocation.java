@@ -12,18 +12,17 @@ import io.spirula.rgw.admin.UserAdmin;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.xml.XmlFormatter;
 import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.ZoneConfigStore;
+import io.spirula.tools.CommandFailed;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -61,7 +60,7 @@ record AdminInvocation(
 
     /** Reads the current period and the identity of this zone. */
     RealmMembership membership() {
-        return await(store().membership());
+        return Futures.await(store().membership());
     }
 
     /** Returns an option, or an empty text if it is missing. */
@@ -84,21 +83,6 @@ record AdminInvocation(
     }
 
     /**
-     * Blocks until a future completes, and returns its result or throws its exception. No timeout is needed, because
-     * each request to the gateway's store has its own.
-     */
-    static <T> T await(CompletableFuture<T> future) {
-        try {
-            return future.get();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new StoreException("interrupted", e);
-        } catch (ExecutionException e) {
-            throw Futures.cause(e) instanceof RuntimeException cause ? cause : new IllegalStateException(e);
-        }
-    }
-
-    /**
      * Starts an asynchronous admin operation, and returns its result. If the operation is refused, the command ends
      * with an error message.
      *
@@ -106,11 +90,11 @@ record AdminInvocation(
      */
     <T> T await(String failure, Supplier<CompletableFuture<T>> function) {
         try {
-            return await(function.get());
+            return Futures.await(function.get());
         } catch (AdminException e) {
-            throw new AdminCommandFailed(e.error().exitCode(), failure + e.getMessage());
+            throw new CommandFailed(e.error().exitCode(), failure + e.getMessage());
         } catch (S3Exception e) {
-            throw new AdminCommandFailed(1, failure + e.getMessage());
+            throw new CommandFailed(failure + e.getMessage());
         }
     }
 
@@ -122,7 +106,7 @@ record AdminInvocation(
     /** Returns an option that the command needs. Fails with the message {@code missing} if it is empty. */
     String required(String option, String missing) {
         if (parameters.text(option).isEmpty()) {
-            throw AdminCommandFailed.invalid(missing);
+            throw CommandFailed.invalid(missing);
         }
         return parameters.text(option);
     }
@@ -149,7 +133,7 @@ record AdminInvocation(
         if (has("uid")
                 && !text("bucket").isEmpty()
                 && !bucket().owner().equals(ImportCommand.owner(this).id())) {
-            throw AdminCommandFailed.invalid("ERROR: the bucket " + text("bucket") + " belongs to " + bucket().owner()
+            throw CommandFailed.invalid("ERROR: the bucket " + text("bucket") + " belongs to " + bucket().owner()
                     + ", not to " + text("uid"));
         }
     }

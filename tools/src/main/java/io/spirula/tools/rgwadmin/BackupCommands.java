@@ -1,11 +1,13 @@
 package io.spirula.tools.rgwadmin;
 
+import io.spirula.common.env.Futures;
 import io.spirula.common.kms.WrappingKey;
 import io.spirula.common.types.Errno;
 import io.spirula.rgw.admin.GatewayMetadataBackup;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.SessionEpochs;
+import io.spirula.tools.CommandFailed;
 import io.spirula.tools.monstore.ClusterBackupFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,11 +33,11 @@ final class BackupCommands {
 
     static GatewayMetadataBackup read(String file, WrappingKey wrapping) {
         try {
-            return AdminCommandFailed.found(
+            return CommandFailed.found(
                     ClusterBackupFile.read(Path.of(file), wrapping).gateway(),
                     "ERROR: " + file + " has only the monitors' data");
         } catch (IOException e) {
-            throw new AdminCommandFailed(Errno.EIO, "ERROR: cannot read " + file + ": " + e);
+            throw new CommandFailed(Errno.EIO, "ERROR: cannot read " + file + ": " + e);
         }
     }
 
@@ -43,11 +45,11 @@ final class BackupCommands {
         session.required("uid");
         String id = session.parameters().user();
         GatewayMetadataBackup backup =
-                AdminInvocation.await(read(session).decrypted(session.gateway().keyRing()));
-        User user = AdminInvocation.await(SessionEpochs.of(session.gateway()))
-                .renewed(AdminCommandFailed.found(backup.user(id), "ERROR: the backup has no user " + id));
-        if (!AdminInvocation.await(session.gateway().users().replace(null, user))) {
-            throw new AdminCommandFailed(
+                Futures.await(read(session).decrypted(session.gateway().keyRing()));
+        User user = Futures.await(SessionEpochs.of(session.gateway()))
+                .renewed(CommandFailed.found(backup.user(id), "ERROR: the backup has no user " + id));
+        if (!Futures.await(session.gateway().users().replace(null, user))) {
+            throw new CommandFailed(
                     Errno.EEXIST,
                     "ERROR: user " + id + " exists, or another user has one of its keys or its e-mail address");
         }
@@ -58,22 +60,22 @@ final class BackupCommands {
         GatewayMetadataBackup backup = read(session);
         GatewayStorageLayer gateway = session.gateway();
         if (!session.site().membership().isMaster()) {
-            throw AdminCommandFailed.invalid("ERROR: the master zone decides on users and buckets: restore them there");
+            throw CommandFailed.invalid("ERROR: the master zone decides on users and buckets: restore them there");
         }
-        boolean isEmpty = AdminInvocation.await(gateway.users().list("", 1)).isEmpty()
-                && AdminInvocation.await(gateway.buckets().list("", "", 1)).isEmpty();
+        boolean isEmpty = Futures.await(gateway.users().list("", 1)).isEmpty()
+                && Futures.await(gateway.buckets().list("", "", 1)).isEmpty();
         if (!isEmpty && !session.isForced()) {
-            throw new AdminCommandFailed(
+            throw new CommandFailed(
                     Errno.EEXIST,
                     "ERROR: the gateway has users or buckets;"
                             + " --yes-i-really-mean-it adds those that have been removed since the backup");
         }
-        if (!session.isForced() && AdminInvocation.await(backup.isOfAnotherZone(gateway))) {
-            throw AdminCommandFailed.invalid("ERROR: the backup is of a zone whose objects this cluster does not have:"
+        if (!session.isForced() && Futures.await(backup.isOfAnotherZone(gateway))) {
+            throw CommandFailed.invalid("ERROR: the backup is of a zone whose objects this cluster does not have:"
                     + " join the realm as a new zone. With --yes-i-really-mean-it, this cluster acts as that zone");
         }
-        session.out().println("restored " + AdminInvocation.await(backup.restore(gateway)));
-        if (AdminInvocation.await(session.store().isRestoredMaster(session.membership()))) {
+        session.out().println("restored " + Futures.await(backup.restore(gateway)));
+        if (Futures.await(session.store().isRestoredMaster(session.membership()))) {
             session.out().println(RESTORED_MASTER);
         }
     }

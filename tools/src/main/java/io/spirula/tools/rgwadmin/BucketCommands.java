@@ -1,6 +1,7 @@
 package io.spirula.tools.rgwadmin;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.format.TimeFormats;
 import io.spirula.common.types.Errno;
@@ -17,6 +18,7 @@ import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.OwnerDisplayNames;
+import io.spirula.tools.CommandFailed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -84,12 +86,12 @@ final class BucketCommands {
         }
         List<String> names = new ArrayList<>();
         try {
-            AdminInvocation.await(session.buckets().each(parameters, bucket -> {
+            Futures.await(session.buckets().each(parameters, bucket -> {
                 names.add(BucketAdmin.name(bucket));
                 return CompletableFuture.completedFuture(null);
             }));
         } catch (AdminException e) {
-            throw new AdminCommandFailed(NOT_FOUND, "ERROR: " + e.getMessage());
+            throw new CommandFailed(NOT_FOUND, "ERROR: " + e.getMessage());
         }
         Formatter out = session.formatter().openArray("buckets");
         names.stream()
@@ -109,10 +111,10 @@ final class BucketCommands {
         Formatter out = session.formatter().openArray("objects");
         boolean more = true;
         while (more && left > 0) {
-            ObjectListing page = AdminInvocation.await(session.gateway()
+            ObjectListing page = Futures.await(session.gateway()
                     .objects(bucket)
                     .list(new ObjectListing.Query(Bytes.EMPTY, Bytes.EMPTY, after, null, (int) Math.min(PAGE, left))));
-            OwnerDisplayNames owners = AdminInvocation.await(OwnerDisplayNames.find(
+            OwnerDisplayNames owners = Futures.await(OwnerDisplayNames.find(
                     session.gateway().users(),
                     page.entries().stream().map(e -> e.version().owner()).toList()));
             page.entries().forEach(entry -> object(entry, owners, out));
@@ -158,9 +160,9 @@ final class BucketCommands {
             AdminException missing = AdminError.NO_SUCH_BUCKET.exception("failure: (2002) Unknown error 2002: ");
             Bucket bucket;
             try {
-                bucket = AdminInvocation.await(buckets.find(session.parameters(), missing));
+                bucket = Futures.await(buckets.find(session.parameters(), missing));
             } catch (AdminException e) {
-                throw new AdminCommandFailed(2002 & 0xff, String.valueOf(e.getMessage()));
+                throw new CommandFailed(2002 & 0xff, String.valueOf(e.getMessage()));
             }
             session.requireOwner();
             session.await(FAILURE, () -> buckets.statistics(buckets.requireObjectsHere(bucket), out));
@@ -180,7 +182,7 @@ final class BucketCommands {
         boolean isIntact = session.await("ERROR: ", () -> check.run(out));
         session.print(out);
         if (!isIntact) {
-            throw new AdminCommandFailed(Errno.EIO, "ERROR: the bucket's index is damaged; --fix rebuilds it");
+            throw new CommandFailed(Errno.EIO, "ERROR: the bucket's index is damaged; --fix rebuilds it");
         }
     }
 
@@ -195,7 +197,7 @@ final class BucketCommands {
         List<User> page;
         do {
             page = parameters.user().isEmpty()
-                    ? AdminInvocation.await(session.gateway().users().list(last, PAGE))
+                    ? Futures.await(session.gateway().users().list(last, PAGE))
                     : List.of(new User(parameters.user(), ""));
             for (User user : page) {
                 last = user.id();
@@ -211,7 +213,7 @@ final class BucketCommands {
 
     private static void buckets(AdminInvocation session, User user, Formatter out) {
         BucketRegistry buckets = session.gateway().buckets();
-        AdminInvocation.await(buckets.each(
+        Futures.await(buckets.each(
                 user,
                 bucket -> buckets.usage(bucket)
                         .thenAccept(usage -> out.openObject("bucket")
@@ -234,12 +236,12 @@ final class BucketCommands {
     private static void remove(AdminInvocation session) {
         session.bucket();
         try {
-            AdminInvocation.await(session.buckets().remove(session.parameters(), session.err()::println));
+            Futures.await(session.buckets().remove(session.parameters(), session.err()::println));
         } catch (S3Exception e) {
             if (e.error() != S3Error.BUCKET_NOT_EMPTY) {
-                throw new AdminCommandFailed(1, "ERROR: " + Objects.requireNonNullElse(e.getMessage(), ""));
+                throw new CommandFailed("ERROR: " + Objects.requireNonNullElse(e.getMessage(), ""));
             }
-            throw new AdminCommandFailed(
+            throw new CommandFailed(
                     Errno.ENOTEMPTY, "ERROR: could not remove non-empty bucket " + session.text("bucket"));
         }
     }

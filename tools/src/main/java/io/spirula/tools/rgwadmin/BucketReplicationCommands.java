@@ -1,5 +1,6 @@
 package io.spirula.tools.rgwadmin;
 
+import io.spirula.common.env.Futures;
 import io.spirula.common.http.client.HttpClient;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.s3.HttpS3Transport;
@@ -15,6 +16,7 @@ import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.s3.replication.BucketReplication;
 import io.spirula.rgw.xml.XmlElement;
 import io.spirula.rgw.xml.XmlWriter;
+import io.spirula.tools.CommandFailed;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -52,7 +54,7 @@ final class BucketReplicationCommands {
                         "Send whatever the target lacks, and repeat failed changes now.")
                 .runs(session -> {
                     String now = session.gateway().clock().now().toString();
-                    AdminInvocation.await(session.gateway()
+                    Futures.await(session.gateway()
                             .buckets()
                             .update(
                                     replicated(session),
@@ -63,7 +65,7 @@ final class BucketReplicationCommands {
     /** Returns the buckets that have a configuration, without their other documents. */
     static List<Bucket> replicatedBuckets(AdminInvocation session) {
         List<Bucket> found = new ArrayList<>();
-        AdminInvocation.await(session.gateway().buckets().each(bucket -> {
+        Futures.await(session.gateway().buckets().each(bucket -> {
             if (bucket.document(ReplicationConfiguration.DOCUMENT) != null) {
                 found.add(ReplicationConfiguration.brief(bucket));
             }
@@ -75,7 +77,7 @@ final class BucketReplicationCommands {
     private static Bucket replicated(AdminInvocation session) {
         Bucket bucket = session.bucket();
         if (bucket.document(ReplicationConfiguration.DOCUMENT) == null) {
-            throw AdminCommandFailed.notFound(
+            throw CommandFailed.notFound(
                     "ERROR: the bucket " + bucket.qualifiedName() + " is not replicated to a target");
         }
         return bucket;
@@ -85,7 +87,7 @@ final class BucketReplicationCommands {
     private static Bucket sent(AdminInvocation session) {
         Bucket bucket = replicated(session);
         if (!session.site().sendsToTarget(bucket)) {
-            throw AdminCommandFailed.invalid("ERROR: run this command in the master zone of the bucket's zone group");
+            throw CommandFailed.invalid("ERROR: run this command in the master zone of the bucket's zone group");
         }
         return bucket;
     }
@@ -124,7 +126,7 @@ final class BucketReplicationCommands {
 
     private static void store(AdminInvocation session, Bucket bucket, @Nullable String text) {
         GatewayStorageLayer gateway = session.gateway();
-        AdminInvocation.await(gateway.buckets()
+        Futures.await(gateway.buckets()
                 .update(
                         bucket,
                         now -> ReplicationConfiguration.store(
@@ -140,20 +142,20 @@ final class BucketReplicationCommands {
                     () -> BucketLink.open(session.gateway(), bucket, transport, ServerSideEncryption::ofStored)
                             .thenComposeAsync(work, reactor));
         } catch (S3ClientException e) {
-            throw new AdminCommandFailed(1, failure + e.getMessage());
+            throw new CommandFailed(failure + e.getMessage());
         }
     }
 
     private static void status(AdminInvocation session) {
         if (session.has("bucket")) {
-            ReplicationStatus status = AdminInvocation.await(ReplicationStatus.count(session.gateway(), sent(session)));
+            ReplicationStatus status = Futures.await(ReplicationStatus.count(session.gateway(), sent(session)));
             session.showObject(
                     "bucket", out -> status.write(out, session.gateway().clock().now()));
             return;
         }
         List<ReplicationStatus> all = replicatedBuckets(session).stream()
                 .filter(session.site()::sendsToTarget)
-                .map(bucket -> AdminInvocation.await(ReplicationStatus.count(session.gateway(), bucket)))
+                .map(bucket -> Futures.await(ReplicationStatus.count(session.gateway(), bucket)))
                 .toList();
         session.show(out -> out.objects(
                 "buckets",
@@ -168,7 +170,7 @@ final class BucketReplicationCommands {
             case "", "listing" -> ReplicaVerifier.Depth.LISTING;
             case "metadata" -> ReplicaVerifier.Depth.METADATA;
             case "data" -> ReplicaVerifier.Depth.DATA;
-            default -> throw AdminCommandFailed.invalid("ERROR: --depth is listing, metadata or data");
+            default -> throw CommandFailed.invalid("ERROR: --depth is listing, metadata or data");
         };
         long max = Math.clamp(session.number("max-entries", DEFAULT_LISTED), 0, 100_000);
         Map<ReplicaVerifier.Kind, Long> counts = new EnumMap<>(ReplicaVerifier.Kind.class);
@@ -197,7 +199,7 @@ final class BucketReplicationCommands {
                                 .collect(Collectors.joining(", ")));
         if (counts.keySet().stream()
                 .anyMatch(kind -> kind != ReplicaVerifier.Kind.EXTRA && kind != ReplicaVerifier.Kind.UNLISTED)) {
-            throw new AdminCommandFailed(1, "");
+            throw new CommandFailed(1);
         }
     }
 

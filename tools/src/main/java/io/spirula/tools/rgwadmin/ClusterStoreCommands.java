@@ -1,12 +1,14 @@
 package io.spirula.tools.rgwadmin;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.common.kms.WrappingKey;
 import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.GatewayMetadataBackup;
 import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.copy.RadosMetadataCopy;
 import io.spirula.rgw.store.rados.RadosStore;
+import io.spirula.tools.CommandFailed;
 import io.spirula.tools.rgwadmin.AdminAction.OnCluster;
 import java.io.PrintStream;
 import java.util.Optional;
@@ -51,7 +53,7 @@ record ClusterStoreCommands(
 
     private void finalizeUpgrade() {
         if (!store.wasEmpty()) {
-            AdminInvocation.await(store.finalizeUpgrade());
+            Futures.await(store.finalizeUpgrade());
             openGateway.run(); // This makes the first copy of the metadata.
         }
         showFormat();
@@ -63,7 +65,7 @@ record ClusterStoreCommands(
                 .filter(entry -> RadosMetadataCopy.isKey(entry.row(), entry.cell()))
                 .map(GatewayMetadataBackup.Entry::value)
                 .findFirst();
-        if (AdminInvocation.await(store.metadataCopy().recover(key, isForced()))) {
+        if (Futures.await(store.metadataCopy().recover(key, isForced()))) {
             openGateway.run();
             out.println("recovered the users, buckets and settings; if a pool was deleted, restart the gateways");
         } else {
@@ -73,11 +75,10 @@ record ClusterStoreCommands(
 
     private void discardCopy() {
         if (!isForced()) {
-            throw AdminCommandFailed.invalid(
-                    "ERROR: if the metadata pool is lost, this removes the last copy of the users,"
-                            + " the buckets and the key ring (requires --yes-i-really-mean-it)");
+            throw CommandFailed.invalid("ERROR: if the metadata pool is lost, this removes the last copy of the users,"
+                    + " the buckets and the key ring (requires --yes-i-really-mean-it)");
         }
-        AdminInvocation.await(store.metadataCopy().discard());
+        Futures.await(store.metadataCopy().discard());
     }
 
     private boolean isForced() {

@@ -9,6 +9,7 @@ import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.daemon.GatewayReactor;
 import io.spirula.rgw.daemon.StandaloneAdministration;
 import io.spirula.rgw.sync.MultisiteAgent;
+import io.spirula.tools.CommandFailed;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -133,7 +134,7 @@ public final class CommandServer {
     private void open(Config config, AdminArguments arguments, Consumer<MultisiteAgent> command) {
         if (arguments.command().name().equals("gc process")
                 && arguments.parameters().isOn("include-all")) {
-            throw new AdminCommandFailed(
+            throw new CommandFailed(
                     Errno.EBUSY, "ERROR: --include-all would break transfers in progress: stop the gateway first");
         }
         GatewayReactor own = Optional.ofNullable(idle.poll()).orElseGet(stores);

@@ -1,9 +1,11 @@
 package io.spirula.tools.rgwadmin;
 
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.daemon.RootKey;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.provision.Origin;
+import io.spirula.tools.CommandFailed;
 import io.spirula.tools.iamimport.IamExport;
 import io.spirula.tools.iamimport.IamImport;
 import io.spirula.tools.iamimport.ImportTarget;
@@ -30,10 +32,10 @@ final class IamImportCommand {
         String file = session.required("infile");
         IamExport export = IamExport.read(Path.of(file));
         AccessCommands.requireMinioRules(session);
-        ImportTarget target = AdminInvocation.await(ImportTarget.read(session.gateway()));
+        ImportTarget target = Futures.await(ImportTarget.read(session.gateway()));
         User root = target.users().get(User.FIRST);
         if (root == null || !root.settings().containsKey(UserSettingNames.LISTS_ALL_BUCKETS)) {
-            throw AdminCommandFailed.invalid("ERROR: the buckets of MinIO's users belong to a root, which only a"
+            throw CommandFailed.invalid("ERROR: the buckets of MinIO's users belong to a root, which only a"
                     + " standalone gateway, 'spirula server' and the clusters grown from them have");
         }
         // The export does not name MinIO's root, but the gateway usually has its key.
@@ -50,7 +52,7 @@ final class IamImportCommand {
                         + " export; see docs/reference/minio-import.md#rights-that-are-not-imported");
         ProvisionCommand.apply(session, plan.declarations(), null);
         if (plan.findings().hasErrors()) {
-            throw new AdminCommandFailed(1, "");
+            throw new CommandFailed(1);
         }
     }
 }

@@ -5,8 +5,10 @@ import io.spirula.common.aws.AwsRequestSigner;
 import io.spirula.common.aws.EndpointUrl;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.RgwConf;
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.daemon.RootKey;
 import io.spirula.rgw.gateway.User;
+import io.spirula.tools.CommandFailed;
 import io.spirula.tools.s3import.S3Import;
 import io.spirula.tools.s3import.SourceServer;
 import java.time.Duration;
@@ -48,8 +50,8 @@ final class ImportCommand {
         long timeout = session.parameters().duration("timeout-sec", Duration.ofSeconds(1), 60);
         SourceServer source = new SourceServer(
                 EndpointUrl.parse(session.required("url"))
-                        .orElseThrow(() ->
-                                AdminCommandFailed.invalid("ERROR: --url must have the form " + EndpointUrl.FORM)),
+                        .orElseThrow(
+                                () -> CommandFailed.invalid("ERROR: --url must have the form " + EndpointUrl.FORM)),
                 signer(session),
                 Duration.ofSeconds(inRange("timeout-sec", timeout, 86_400)),
                 session.config().get(RgwConf.RGW_VERIFY_SSL));
@@ -68,7 +70,7 @@ final class ImportCommand {
                     : run.importAll();
             run.printLimits();
             if (!complete) {
-                throw new AdminCommandFailed(1, "");
+                throw new CommandFailed(1);
             }
         }
     }
@@ -79,7 +81,7 @@ final class ImportCommand {
             return isThorough ? S3Import.TagCheck.EACH_VERSION : S3Import.TagCheck.LISTING;
         }
         if (isThorough) {
-            throw AdminCommandFailed.invalid("ERROR: --only-new and --check-objects exclude each other");
+            throw CommandFailed.invalid("ERROR: --only-new and --check-objects exclude each other");
         }
         return S3Import.TagCheck.NONE;
     }
@@ -94,7 +96,7 @@ final class ImportCommand {
         String accessKey = variables.get(ACCESS_KEY);
         String secretKey = variables.get(SECRET_KEY);
         if (accessKey == null || secretKey == null) {
-            throw AdminCommandFailed.invalid("ERROR: " + KEYS_ADVICE);
+            throw CommandFailed.invalid("ERROR: " + KEYS_ADVICE);
         }
         return new AwsCredentials(accessKey, secretKey, variables.get(TOKEN));
     }
@@ -113,13 +115,12 @@ final class ImportCommand {
     }
 
     private static User user(AdminInvocation session, String id) {
-        return AdminCommandFailed.found(
-                AdminInvocation.await(session.gateway().users().find(id)), "ERROR: there is no user " + id);
+        return CommandFailed.found(Futures.await(session.gateway().users().find(id)), "ERROR: there is no user " + id);
     }
 
     private static int inRange(String option, long value, int max) {
         if (value < 1 || value > max) {
-            throw AdminCommandFailed.invalid("ERROR: --" + option + " must be between 1 and " + max);
+            throw CommandFailed.invalid("ERROR: --" + option + " must be between 1 and " + max);
         }
         return (int) value;
     }

@@ -9,6 +9,7 @@ import io.spirula.common.json.Jackson;
 import io.spirula.common.json.JsonFormatter;
 import io.spirula.common.types.Errno;
 import io.spirula.rgw.zone.ZoneJson;
+import io.spirula.tools.CommandFailed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,7 +28,7 @@ record JsonInput(JsonNode root) {
                             ? TextFile.read("stdin", session.in().open(), MAX_BYTES)
                             : TextFile.read(Path.of(file), MAX_BYTES)));
         } catch (IOException e) {
-            throw AdminCommandFailed.invalid("ERROR: failed to read input: "
+            throw CommandFailed.invalid("ERROR: failed to read input: "
                     + String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
         }
     }
@@ -54,7 +55,7 @@ record JsonInput(JsonNode root) {
                 requireSame(path + "/" + i, wanted.get(i), result.path(i));
             }
         } else if (wanted.isArray() || !wanted.asText().equals(result.asText())) {
-            throw new AdminCommandFailed(Errno.EOPNOTSUPP, "ERROR: " + path + " cannot be changed with this command");
+            throw new CommandFailed(Errno.EOPNOTSUPP, "ERROR: " + path + " cannot be changed with this command");
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.spirula.tools.rgwadmin;
 
+import io.spirula.common.env.Futures;
 import io.spirula.common.format.Formatter;
 import io.spirula.rgw.admin.KeyRingDocument;
 import io.spirula.rgw.keyring.KeyPurpose;
@@ -8,6 +9,7 @@ import io.spirula.rgw.keyring.KeySet;
 import io.spirula.rgw.rotation.KeyRotation;
 import io.spirula.rgw.rotation.KeyZone;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.tools.CommandFailed;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -51,7 +53,7 @@ final class KeyRingCommands {
             return EnumSet.allOf(KeyPurpose.class);
         }
         if (!session.text("purpose").matches("(tokens|sse|secrets)(,(tokens|sse|secrets)){0,2}")) {
-            throw AdminCommandFailed.invalid("ERROR: --purpose is a list of tokens, sse and secrets");
+            throw CommandFailed.invalid("ERROR: --purpose is a list of tokens, sse and secrets");
         }
         return session.list("purpose").stream()
                 .map(name -> KeyPurpose.valueOf(name.toUpperCase(Locale.ROOT)))
@@ -68,21 +70,20 @@ final class KeyRingCommands {
     }
 
     private static <T> T onReactor(AdminInvocation session, Supplier<CompletableFuture<T>> work) {
-        return AdminInvocation.await(CompletableFuture.allOf()
+        return Futures.await(CompletableFuture.allOf()
                 .thenComposeAsync(_ -> work.get(), session.site().reactor()));
     }
 
     private static void restore(AdminInvocation session) {
         KeyRing ring = session.gateway().keyRing();
-        KeySet before = AdminInvocation.await(ring.store().read());
-        KeySet after =
-                AdminInvocation.await(BackupCommands.read(session).keys(ring).thenCompose(ring::importKeys));
+        KeySet before = Futures.await(ring.store().read());
+        KeySet after = Futures.await(BackupCommands.read(session).keys(ring).thenCompose(ring::importKeys));
         session.out().println("added " + (after.keys().size() - before.keys().size()) + " keys, which only decrypt");
     }
 
     private static void show(AdminInvocation session) {
         KeyRing ring = session.gateway().keyRing();
-        KeySet keys = AdminInvocation.await(ring.store().read());
+        KeySet keys = Futures.await(ring.store().read());
         List<KeyZone> zones = session.site().keyZones();
         session.showObject("keyring", out -> {
             out.put("wrapping_key", orNone(ring.store().wrappedBy()));

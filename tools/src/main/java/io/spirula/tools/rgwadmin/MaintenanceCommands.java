@@ -1,6 +1,7 @@
 package io.spirula.tools.rgwadmin;
 
 import io.spirula.common.config.ConfigValueParser;
+import io.spirula.common.env.Futures;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.format.TimeFormats;
 import io.spirula.common.types.Errno;
@@ -23,6 +24,7 @@ import io.spirula.rgw.store.file.FileStore;
 import io.spirula.rgw.store.rados.GatewayPools;
 import io.spirula.rgw.store.rados.RadosStore;
 import io.spirula.rgw.usage.UsageFilter;
+import io.spirula.tools.CommandFailed;
 import java.time.Duration;
 import java.util.Map;
 import java.util.SortedMap;
@@ -98,18 +100,18 @@ final class MaintenanceCommands {
         String name = session.has("storage-class") ? session.text("storage-class") : PoolMigration.STANDARD;
         if (!StorageClasses.exists(
                 session.has("placement-id") ? ZoneCommands.placement(session) : gateway.placement(), name)) {
-            throw AdminCommandFailed.invalid("ERROR: there is no storage class " + name);
+            throw CommandFailed.invalid("ERROR: there is no storage class " + name);
         }
         Duration uploadWait = session.has("upload-wait")
                 ? ConfigValueParser.span("--upload-wait", session.text("upload-wait"))
                 : PoolMigration.UPLOAD_WAIT;
-        PoolMigration migration = AdminInvocation.await(PoolMigration.plan(gateway, name, dataPool(session), line -> {
+        PoolMigration migration = Futures.await(PoolMigration.plan(gateway, name, dataPool(session), line -> {
             session.out().println(line);
             session.out().flush();
         }));
-        AdminInvocation.await(migration.checkSpace(_ -> {}));
+        Futures.await(migration.checkSpace(_ -> {}));
         if (!session.parameters().isOn("dry-run")) {
-            AdminInvocation.await(migration.run(uploadWait));
+            Futures.await(migration.run(uploadWait));
         }
     }
 
@@ -121,10 +123,9 @@ final class MaintenanceCommands {
     private static String dataPool(AdminInvocation session) {
         String pool = session.text("data-pool");
         if (!pool.matches("[\\w.-]{1,120}")) {
-            throw AdminCommandFailed.invalid(
-                    "ERROR: --data-pool must name a pool with letters, digits, '.', '-' and '_'");
+            throw CommandFailed.invalid("ERROR: --data-pool must name a pool with letters, digits, '.', '-' and '_'");
         }
-        AdminInvocation.await(session.gateway().checkPool(pool));
+        Futures.await(session.gateway().checkPool(pool));
         return pool;
     }
 
@@ -136,10 +137,10 @@ final class MaintenanceCommands {
         StorageClassPlacement before = ZoneCommands.placement(session);
         String name = session.has("storage-class") ? session.text("storage-class") : "STANDARD";
         if (!name.matches("\\w[\\w-]{0,63}")) {
-            throw AdminCommandFailed.invalid("ERROR: --storage-class must have up to 64 letters, digits, '-' and '_'");
+            throw CommandFailed.invalid("ERROR: --storage-class must have up to 64 letters, digits, '-' and '_'");
         }
         if (pool != null && session.gateway().store() instanceof RadosStore store) {
-            AdminInvocation.await(ClusterAccess.latestOsdMap(store.client())
+            Futures.await(ClusterAccess.latestOsdMap(store.client())
                     .thenCompose(map -> GatewayPools.adopt(store.client(), map, pool)));
         }
         QuotaAndRateLimitCommands.changeGlobal(session, StorageClassPlacement.SETTING + name, old -> pool);
@@ -152,15 +153,15 @@ final class MaintenanceCommands {
         boolean all = session.parameters().isOn("include-all");
         PackMaintenance packs = new PackMaintenance(session.gateway(), PackSettings.of(session.config()));
         try {
-            AdminInvocation.await(session.gateway().garbageCollector().collect(all));
+            Futures.await(session.gateway().garbageCollector().collect(all));
         } finally {
-            AdminInvocation.await(all ? packs.runAllNow() : packs.run());
+            Futures.await(all ? packs.runAllNow() : packs.run());
         }
     }
 
     private static void listGarbage(AdminInvocation session) {
         Formatter out = session.formatter().openArray("entries");
-        AdminInvocation.await(session.gateway()
+        Futures.await(session.gateway()
                 .garbageCollector()
                 .list(session.parameters().isOn("include-all"), garbage -> {
                     out.openObject("chain_info")
@@ -196,12 +197,12 @@ final class MaintenanceCommands {
                         })
                         .thenCompose(unused ->
                                 session.parameters().isOn("fix") ? rescue(session, bucket) : CompletableFuture.allOf());
-        AdminInvocation.await(
+        Futures.await(
                 session.has("bucket")
                         ? scrub.apply(session.bucket())
                         : session.gateway().buckets().each(scrub));
         if (damaged.sum() > 0) {
-            throw new AdminCommandFailed(Errno.EIO, "ERROR: versions whose data cannot be read: " + damaged.sum());
+            throw new CommandFailed(Errno.EIO, "ERROR: versions whose data cannot be read: " + damaged.sum());
         }
     }
 
@@ -222,7 +223,7 @@ final class MaintenanceCommands {
     /** Lists the buckets that have lifecycle rules, with the result of their last processing. */
     private static void listLifecycles(AdminInvocation session) {
         Formatter out = session.formatter().openArray("lifecycle_list");
-        AdminInvocation.await(session.gateway().buckets().each(bucket -> {
+        Futures.await(session.gateway().buckets().each(bucket -> {
             if (bucket.document(LifecycleConfiguration.DOCUMENT) == null) {
                 return CompletableFuture.completedFuture(null);
             }
@@ -240,7 +241,7 @@ final class MaintenanceCommands {
     /** Applies the lifecycle rules of the bucket that the option names, or of all buckets. */
     private static void processLifecycles(AdminInvocation session) {
         if (session.text("bucket").isEmpty()) {
-            AdminInvocation.await(lifecycle(session).processAll());
+            Futures.await(lifecycle(session).processAll());
             return;
         }
         Bucket bucket = session.bucket();
@@ -251,7 +252,7 @@ final class MaintenanceCommands {
         try {
             return session.parameters().usageFilter(" date");
         } catch (IllegalArgumentException e) {
-            throw new AdminCommandFailed(1, "ERROR: " + e.getMessage());
+            throw new CommandFailed("ERROR: " + e.getMessage());
         }
     }
 
@@ -262,8 +263,7 @@ final class MaintenanceCommands {
                 parameters.categories(),
                 parameters.isOn("show-log-entries", true),
                 parameters.isOn("show-log-sum", true));
-        session.show(
-                out -> AdminInvocation.await(document.write(session.gateway().usageLog(), out)));
+        session.show(out -> Futures.await(document.write(session.gateway().usageLog(), out)));
     }
 
     /**
@@ -273,9 +273,9 @@ final class MaintenanceCommands {
      */
     private static void trimUsage(AdminInvocation session, UsageFilter filter, String warning) {
         if (filter.equals(UsageFilter.ALL) && !session.isForced()) {
-            throw new AdminCommandFailed(1, warning + "\ndo you really mean it? (requires --yes-i-really-mean-it)");
+            throw new CommandFailed(warning + "\ndo you really mean it? (requires --yes-i-really-mean-it)");
         }
-        AdminInvocation.await(session.gateway().usageLog().trim(filter));
+        Futures.await(session.gateway().usageLog().trim(filter));
     }
 
     /** Prints the keys of a metadata section, such as {@code user} or {@code bucket}. */
@@ -287,7 +287,7 @@ final class MaintenanceCommands {
     private static void showMetadata(AdminInvocation session) {
         String key = session.text("metadata-key");
         if (key.isEmpty()) {
-            throw new AdminCommandFailed(Errno.EOPNOTSUPP, "ERROR: can't get key: (95) Operation not supported");
+            throw new CommandFailed(Errno.EOPNOTSUPP, "ERROR: can't get key: (95) Operation not supported");
         }
         session.show(out ->
                 session.await("ERROR: can't get key: ", () -> new MetadataAdmin(session.gateway()).write(key, out)));

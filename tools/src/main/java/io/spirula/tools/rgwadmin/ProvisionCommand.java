@@ -1,6 +1,7 @@
 package io.spirula.tools.rgwadmin;
 
 import io.spirula.common.config.ConfigException;
+import io.spirula.common.env.Futures;
 import io.spirula.common.env.TextFile;
 import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.daemon.LocalSecrets;
@@ -11,6 +12,7 @@ import io.spirula.rgw.provision.PlanReport;
 import io.spirula.rgw.provision.ProvisionFile;
 import io.spirula.rgw.provision.Provisioner;
 import io.spirula.rgw.provision.SecretSource;
+import io.spirula.tools.CommandFailed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -71,7 +73,7 @@ final class ProvisionCommand {
                 input.variables.getOrDefault(SOURCE, ""),
                 input.text,
                 (kind, name) -> input.variables.getOrDefault(variable(kind, name), ""));
-        AdminInvocation.await(new DeclaredSecrets(declared, false)
+        Futures.await(new DeclaredSecrets(declared, false)
                 .requireSafeOrStored(session.gateway().users()));
         String path = input.variables.getOrDefault(PATH, FileIdentity.pathOf(""));
         apply(session, declared, new FileIdentity(path, session.isForced()));
@@ -84,8 +86,7 @@ final class ProvisionCommand {
      */
     static void apply(AdminInvocation session, List<Declared> declared, @Nullable FileIdentity file) {
         if (!session.membership().isMaster()) {
-            throw AdminCommandFailed.invalid(
-                    "ERROR: users and buckets come from the master zone: provision them there");
+            throw CommandFailed.invalid("ERROR: users and buckets come from the master zone: provision them there");
         }
         Provisioner provisioner =
                 new Provisioner(session.gateway(), session.users().defaults(), declared, file, null);
@@ -93,9 +94,9 @@ final class ProvisionCommand {
         boolean isDryRun = session.parameters().isOn("dry-run");
         try {
             if (isDryRun) {
-                reports.addAll(AdminInvocation.await(provisioner.plan()));
+                reports.addAll(Futures.await(provisioner.plan()));
             } else {
-                AdminInvocation.await(provisioner.apply(reports::add));
+                Futures.await(provisioner.apply(reports::add));
             }
         } finally { // After a failure of the store, the output says how far the command has come.
             reports.forEach(report -> report.lines().forEach(session.out()::println));

@@ -1,5 +1,6 @@
 package io.spirula.tools.rgwadmin;
 
+import io.spirula.common.env.Futures;
 import io.spirula.common.format.Formatter;
 import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.UserDocument;
@@ -8,6 +9,7 @@ import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.Quota;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.ratelimit.RateLimit;
+import io.spirula.tools.CommandFailed;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -84,7 +86,7 @@ final class QuotaAndRateLimitCommands {
             case "user" -> Quota.OF_USER;
             case "bucket" -> Quota.OF_BUCKET;
             default ->
-                throw AdminCommandFailed.invalid(
+                throw CommandFailed.invalid(
                         "ERROR: invalid quota scope specification. Please specify either --quota-scope=bucket,"
                                 + " or --quota-scope=user");
         };
@@ -94,14 +96,14 @@ final class QuotaAndRateLimitCommands {
         AdminParameters parameters = session.parameters();
         if (!parameters.text("bucket").isEmpty()) {
             if (session.has("quota-scope") && !quotaSetting(session).equals(Quota.OF_BUCKET)) {
-                throw AdminCommandFailed.invalid("ERROR: the quota of one bucket has --quota-scope=bucket");
+                throw CommandFailed.invalid("ERROR: the quota of one bucket has --quota-scope=bucket");
             }
             session.requireOwner();
             session.await("", () -> session.buckets().changeQuota(parameters, change));
             return;
         }
         if (parameters.user().isEmpty()) {
-            throw AdminCommandFailed.invalid("ERROR: bucket name or uid is required for quota operation");
+            throw CommandFailed.invalid("ERROR: bucket name or uid is required for quota operation");
         }
         String setting = quotaSetting(session);
         Quota _ =
@@ -112,14 +114,14 @@ final class QuotaAndRateLimitCommands {
     }
 
     private static @Nullable String global(AdminInvocation session, String name) {
-        return AdminInvocation.await(session.gateway().settings().find(GatewayStorageLayer.GLOBAL, name));
+        return Futures.await(session.gateway().settings().find(GatewayStorageLayer.GLOBAL, name));
     }
 
     static void changeGlobal(AdminInvocation session, String name, UnaryOperator<@Nullable String> change) {
         boolean done;
         do {
             String before = global(session, name);
-            done = AdminInvocation.await(session.gateway()
+            done = Futures.await(session.gateway()
                     .settings()
                     .replace(GatewayStorageLayer.GLOBAL, name, before, change.apply(before)));
         } while (!done);
@@ -166,15 +168,15 @@ final class QuotaAndRateLimitCommands {
         String scope = parameters.text("ratelimit-scope");
         boolean bucket = !parameters.text("bucket").isEmpty();
         if (!bucket && parameters.user().isEmpty()) {
-            throw AdminCommandFailed.invalid("ERROR: bucket name or uid is required for ratelimit operation");
+            throw CommandFailed.invalid("ERROR: bucket name or uid is required for ratelimit operation");
         }
         if (bucket && !scope.isEmpty() && !scope.equals("bucket")) {
-            throw AdminCommandFailed.invalid(
+            throw CommandFailed.invalid(
                     "ERROR: invalid ratelimit scope specification. (bucket scope is not bucket but bucket has been"
                             + " specified)");
         }
         if (!bucket && !scope.equals("user")) {
-            throw AdminCommandFailed.invalid(
+            throw CommandFailed.invalid(
                     "ERROR: invalid ratelimit scope specification. Please specify either --ratelimit-scope=bucket,"
                             + " or --ratelimit-scope=user");
         }
@@ -212,7 +214,7 @@ final class QuotaAndRateLimitCommands {
     private static String globalScope(AdminInvocation session) {
         String scope = session.text("ratelimit-scope");
         if (!SCOPES.contains(scope)) {
-            throw AdminCommandFailed.invalid(
+            throw CommandFailed.invalid(
                     "ERROR: invalid ratelimit scope specification. Please specify either --ratelimit-scope=bucket,"
                             + " or --ratelimit-scope=user or --ratelimit-scope=anonymous");
         }

@@ -12,6 +12,7 @@ import io.spirula.common.config.OptionTable;
 import io.spirula.common.config.RgwConf;
 import io.spirula.common.config.Setting;
 import io.spirula.common.daemon.ClockMarkFile;
+import io.spirula.common.env.Futures;
 import io.spirula.common.kms.WrappingKey;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.librados.ClientBootstrap;
@@ -152,7 +153,7 @@ public final class RadosgwAdmin {
                 case AdminAction.OnBackup(var code) -> code.accept(new StandaloneBackupCommands(given, out, err));
                 case AdminAction.OnCluster _
                 when given.has("standalone") ->
-                    throw AdminCommandFailed.invalid("ERROR: only a gateway on a cluster needs '" + name + "'");
+                    throw CommandFailed.invalid("ERROR: only a gateway on a cluster needs '" + name + "'");
                 case AdminAction.OnCluster(var code) ->
                     openCluster(
                             config,
@@ -180,11 +181,7 @@ public final class RadosgwAdmin {
             }
             return 0;
         } catch (CommandFailed e) {
-            err.println(String.valueOf(e.getMessage()).strip());
-            return 1;
-        } catch (AdminCommandFailed e) {
-            String.valueOf(e.getMessage()).lines().forEach(err::println);
-            return e.code();
+            return e.report(err);
         } catch (AdminException e) {
             err.println("ERROR: " + e.getMessage());
             return e.error().exitCode();
@@ -257,7 +254,7 @@ public final class RadosgwAdmin {
         if (name != null) {
             Path directory = Path.of(name);
             if (!Files.isDirectory(directory.resolve("blobs"))) {
-                throw new AdminCommandFailed(1, "radosgw-admin: there is no store of a gateway in '" + name + "'");
+                throw new CommandFailed("radosgw-admin: there is no store of a gateway in '" + name + "'");
             }
             FileStore.requireUnused(directory); // A command that a gateway executes need not start a reactor.
             NettyReactor reactor = NettyReactor.start("radosgw-admin");
@@ -275,8 +272,7 @@ public final class RadosgwAdmin {
         NettyReactor reactor = NettyReactor.start("radosgw-admin");
         RadosEnvironment environment = RadosEnvironment.on(reactor);
         try (Rados rados = ClientBootstrap.connect(config, environment);
-                RadosStore store =
-                        AdminInvocation.await(RadosStore.open(rados, environment, RadosStoreSettings.DEFAULT))) {
+                RadosStore store = Futures.await(RadosStore.open(rados, environment, RadosStoreSettings.DEFAULT))) {
             store.refuseForeignPools(arguments.parameters().text("data-pool"));
             command.accept(store, reactor);
         }
@@ -294,7 +290,7 @@ public final class RadosgwAdmin {
             EncryptionSettings encryption,
             Consumer<MultisiteAgent> command) {
         try (HttpZoneTransport otherZones = new HttpZoneTransport(reactor, config.get(RGW_VERIFY_SSL))) {
-            MultisiteAgent site = AdminInvocation.await(GatewayStorageLayer.open(
+            MultisiteAgent site = Futures.await(GatewayStorageLayer.open(
                             store,
                             reactor.clock(),
                             new SecureRandom(),

@@ -10,6 +10,7 @@ import static io.spirula.tools.rgwadmin.StagingPeriodLookup.save;
 import static io.spirula.tools.rgwadmin.StagingPeriodLookup.self;
 import static io.spirula.tools.rgwadmin.StagingPeriodLookup.zone;
 
+import io.spirula.common.env.Futures;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.types.Errno;
 import io.spirula.rgw.admin.AdminParameters;
@@ -20,6 +21,7 @@ import io.spirula.rgw.sync.PeriodAdmin;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.ZoneConfigStore;
+import io.spirula.tools.CommandFailed;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -103,14 +105,12 @@ final class RealmCommands {
         PeriodAdmin periods = session.site().periods();
         Period first = Period.first(
                 periods.newId(), StagingPeriodLookup.name(session, "rgw-realm", "missing realm name"), periods.newId());
-        Period now = AdminInvocation.await(
-                session.store().change(old -> old.realmId().isEmpty() ? first : old));
+        Period now = Futures.await(session.store().change(old -> old.realmId().isEmpty() ? first : old));
         if (!now.equals(first)) {
             String reason = now.realmName().equals(first.realmName())
                     ? "(17) File exists"
                     : "a cluster has one realm, and this one has " + now.realmName();
-            throw new AdminCommandFailed(
-                    Errno.EEXIST, "ERROR: couldn't create realm " + first.realmName() + ": " + reason);
+            throw new CommandFailed(Errno.EEXIST, "ERROR: couldn't create realm " + first.realmName() + ": " + reason);
         }
         protectPools(session);
         printRealm(session, first);
@@ -121,7 +121,7 @@ final class RealmCommands {
      */
     private static void protectPools(AdminInvocation session) {
         try {
-            AdminInvocation.await(session.gateway().store().protectPools());
+            Futures.await(session.gateway().store().protectPools());
         } catch (StoreException e) {
             session.err().println("WARNING: do not delete the pools default.rgw.*; " + e.getMessage());
         }
@@ -130,7 +130,7 @@ final class RealmCommands {
     private static void show(AdminInvocation session) {
         if (current(session).realmId().isEmpty()
                 && StagingPeriodLookup.named(session, "realm").isEmpty()) {
-            throw AdminCommandFailed.notFound("missing realm name or id, or default realm not found");
+            throw CommandFailed.notFound("missing realm name or id, or default realm not found");
         }
         printRealm(session, realm(session, current(session), "realm.init failed: "));
     }
@@ -139,7 +139,7 @@ final class RealmCommands {
         String id = current(session).realmId();
         session.out().println(id.isEmpty() ? "No default realm is set" : "default realm: " + id);
         if (id.isEmpty()) {
-            throw AdminCommandFailed.notFound("");
+            throw new CommandFailed(Errno.ENOENT);
         }
     }
 
@@ -149,9 +149,9 @@ final class RealmCommands {
         Period draft = realm(session, draft(session), "realm.init failed: ");
         ZoneConfigStore store = session.store();
         if (!draft.equals(current(session))) {
-            AdminInvocation.await(store.put(ZoneConfigStore.DRAFT, draft.withRealmName(name)));
+            Futures.await(store.put(ZoneConfigStore.DRAFT, draft.withRealmName(name)));
         }
-        AdminInvocation.await(store.change(period -> period.withRealmName(name)));
+        Futures.await(store.change(period -> period.withRealmName(name)));
         session.out()
                 .println("Realm name updated. Note that this change only applies to the current cluster, so this"
                         + " command must be run separately on each of the realm's other clusters.");
@@ -162,12 +162,12 @@ final class RealmCommands {
         realm(session, current(session), "realm.init failed: ");
         List<Period.Zone> peers = session.membership().peers();
         if (!peers.isEmpty() && !session.isForced()) {
-            throw new AdminCommandFailed(
+            throw new CommandFailed(
                     Errno.EBUSY,
                     "ERROR: zone " + peers.getFirst().name() + " is in the realm, too, and would get no more changes:"
                             + " remove one of both from the period first, or give --yes-i-really-mean-it");
         }
-        AdminInvocation.await(session.store().leave());
+        Futures.await(session.store().leave());
     }
 
     private static void showPeriod(AdminInvocation session) {
@@ -179,10 +179,10 @@ final class RealmCommands {
             return;
         }
         Period found = options.has("period") || options.has("epoch")
-                ? AdminInvocation.await(
+                ? Futures.await(
                         session.store().find(ZoneConfigStore.past(id, session.number("epoch", 0)), Period.class))
                 : current;
-        printPeriod(session, AdminCommandFailed.found(found, NO_PERIOD + NOT_FOUND), false);
+        printPeriod(session, CommandFailed.found(found, NO_PERIOD + NOT_FOUND), false);
     }
 
     /**
@@ -195,19 +195,19 @@ final class RealmCommands {
         String self = self(session).id();
         Period.Zone zone = period.zone(self);
         if (zone == null) {
-            throw AdminCommandFailed.invalid(
+            throw CommandFailed.invalid(
                     "ERROR: this cluster has no zone in the period: it joins with 'zone create' and a commit,"
                             + " or goes on alone after 'realm delete'");
         }
         if (!zone(session).id().equals(self)) {
-            throw AdminCommandFailed.invalid("ERROR: a zone of the period is promoted on its own cluster");
+            throw CommandFailed.invalid("ERROR: a zone of the period is promoted on its own cluster");
         }
-        if (AdminInvocation.await(session.store().isRestoredMaster(session.membership()))) {
+        if (Futures.await(session.store().isRestoredMaster(session.membership()))) {
             if (!session.isForced()) {
-                throw AdminCommandFailed.invalid(
+                throw CommandFailed.invalid(
                         "ERROR: this zone's users and buckets are from a backup: promote another zone, or take all zones back to the backup with --yes-i-really-mean-it");
             }
-            AdminInvocation.await(session.store().remove(ZoneConfigStore.RESTORED));
+            Futures.await(session.store().remove(ZoneConfigStore.RESTORED));
         }
         Period.ZoneGroup group = period.groupOf(self)
                 .with(new Period.Zone(self, zone.name(), zone.endpoints(), false, zone.syncFromAll(), zone.syncFrom()))
@@ -215,9 +215,9 @@ final class RealmCommands {
         save(session, period.with(group).withMasterGroup(group));
         try {
             printPeriod(session, commit(session), false);
-        } catch (AdminCommandFailed refused) {
+        } catch (CommandFailed refused) {
             // The next commit of any other change would make this zone the master.
-            AdminInvocation.await(session.store().remove(ZoneConfigStore.DRAFT));
+            Futures.await(session.store().remove(ZoneConfigStore.DRAFT));
             throw refused;
         }
     }
@@ -277,7 +277,7 @@ final class RealmCommands {
 
     private static void printPeriod(AdminInvocation session, Period period, boolean isDraft) {
         Map<String, String> global =
-                AdminInvocation.await(session.gateway().settings().list(GatewayStorageLayer.GLOBAL, "", MAX_GLOBAL));
+                Futures.await(session.gateway().settings().list(GatewayStorageLayer.GLOBAL, "", MAX_GLOBAL));
         session.show(out -> ZoneDocument.period(out, period, isDraft, global));
     }
 

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.aws.AwsCredentials;
 import io.spirula.common.aws.EndpointUrl;
+import io.spirula.common.env.Futures;
 import io.spirula.common.env.TextFile;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.http.client.ClientTls;
@@ -12,6 +13,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.replication.ReplicationConfiguration;
 import io.spirula.rgw.replication.ReplicationTarget;
+import io.spirula.tools.CommandFailed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -48,21 +50,21 @@ final class ReplicationTargetCommands {
     }
 
     private static List<ReplicationTarget> all(AdminInvocation session) {
-        return AdminInvocation.await(ReplicationTarget.list(session.gateway().settings()));
+        return Futures.await(ReplicationTarget.list(session.gateway().settings()));
     }
 
     /** Returns the target that {@code --target} names. Fails if there is none. */
     static ReplicationTarget find(AdminInvocation session) {
         String name = name(session);
-        return AdminCommandFailed.found(
-                AdminInvocation.await(ReplicationTarget.find(session.gateway().settings(), name)),
+        return CommandFailed.found(
+                Futures.await(ReplicationTarget.find(session.gateway().settings(), name)),
                 "ERROR: there is no replication target " + name);
     }
 
     private static String name(AdminInvocation session) {
         String name = session.required("target");
         if (!name.matches(ReplicationTarget.NAME)) {
-            throw AdminCommandFailed.invalid(
+            throw CommandFailed.invalid(
                     "ERROR: the name of a target has up to 64 letters, digits, dots, dashes and underscores");
         }
         return name;
@@ -74,14 +76,14 @@ final class ReplicationTargetCommands {
         session.required("uid", "ERROR: --uid must name the users whose buckets may use the target");
         List<ReplicationTarget> known = all(session);
         if (known.stream().anyMatch(target -> target.name().equals(name))) {
-            throw new AdminCommandFailed(
+            throw new CommandFailed(
                     Errno.EEXIST, "ERROR: the target " + name + " exists; change it with replication target modify");
         }
         if (known.size() >= ReplicationTarget.MAX_COUNT) {
-            throw AdminCommandFailed.invalid("ERROR: there are " + known.size() + " targets already");
+            throw CommandFailed.invalid("ERROR: there are " + known.size() + " targets already");
         }
         if (!session.gateway().store().excludesOldRelease()) {
-            throw AdminCommandFailed.invalid("ERROR: replication needs the upgrade of the gateways to be finalized");
+            throw CommandFailed.invalid("ERROR: replication needs the upgrade of the gateways to be finalized");
         }
         store(session, null);
     }
@@ -93,14 +95,13 @@ final class ReplicationTargetCommands {
                 ? base.url()
                 : EndpointUrl.parse(session.text("url"))
                         .filter(parsed -> UrlAuthority.parse(parsed.getRawAuthority()) != null)
-                        .orElseThrow(
-                                () -> AdminCommandFailed.invalid("ERROR: --url must have the form " + EndpointUrl.FORM))
+                        .orElseThrow(() -> CommandFailed.invalid("ERROR: --url must have the form " + EndpointUrl.FORM))
                         .toString();
         boolean readsKeys = old == null || session.parameters().isOn("replace-keys");
         AwsCredentials keys =
                 readsKeys ? ImportCommand.credentials(session) : new AwsCredentials(base.accessKey(), base.secretKey());
         if (keys.sessionToken() != null) {
-            throw AdminCommandFailed.invalid("ERROR: a target needs keys that do not expire; unset AWS_SESSION_TOKEN");
+            throw CommandFailed.invalid("ERROR: a target needs keys that do not expire; unset AWS_SESSION_TOKEN");
         }
         var next = new ReplicationTarget(
                 base.name(),
@@ -113,7 +114,7 @@ final class ReplicationTargetCommands {
                 session.parameters().isOn("delete-versions", base.deletesVersions()),
                 session.parameters().isOn("allow-plaintext", base.allowsPlaintext()));
         if (!next.usesTls() && !next.authorities().isEmpty()) {
-            throw AdminCommandFailed.invalid("ERROR: --ca-file is for a target with https://; --ca-file= removes it");
+            throw CommandFailed.invalid("ERROR: --ca-file is for a target with https://; --ca-file= removes it");
         }
         replace(session, base.name(), old, next);
         session.showObject("target", out -> write(out, next));
@@ -134,13 +135,13 @@ final class ReplicationTargetCommands {
         try {
             String text = TextFile.read(Path.of(file), MAX_AUTHORITIES_BYTES);
             if (!text.contains("-----BEGIN CERTIFICATE-----") || text.contains("PRIVATE KEY")) {
-                throw AdminCommandFailed.invalid(
+                throw CommandFailed.invalid(
                         "ERROR: " + file + " must have up to 64 KiB of certificates in PEM, and no private key");
             }
             ClientTls.authorities(text);
             return text;
         } catch (IOException | GeneralSecurityException e) {
-            throw AdminCommandFailed.invalid("ERROR: cannot read the certificates in " + file + ": " + e.getMessage());
+            throw CommandFailed.invalid("ERROR: cannot read the certificates in " + file + ": " + e.getMessage());
         }
     }
 
@@ -153,7 +154,7 @@ final class ReplicationTargetCommands {
                 .map(Bucket::qualifiedName)
                 .toList();
         if (!users.isEmpty() && !session.isForced()) {
-            throw new AdminCommandFailed(
+            throw new CommandFailed(
                     Errno.EBUSY,
                     "ERROR: " + users.size() + " bucket(s) use the target, such as " + users.getFirst()
                             + "; run bucket replication disable for them, or add --yes-i-really-mean-it");
@@ -166,8 +167,8 @@ final class ReplicationTargetCommands {
             String name,
             @Nullable ReplicationTarget before,
             @Nullable ReplicationTarget after) {
-        if (!AdminInvocation.await(ReplicationTarget.replace(session.gateway().settings(), name, before, after))) {
-            throw new AdminCommandFailed(Errno.EAGAIN, "ERROR: another command has just changed the target; try again");
+        if (!Futures.await(ReplicationTarget.replace(session.gateway().settings(), name, before, after))) {
+            throw new CommandFailed(Errno.EAGAIN, "ERROR: another command has just changed the target; try again");
         }
     }
 

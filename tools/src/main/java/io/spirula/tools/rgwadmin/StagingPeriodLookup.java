@@ -1,5 +1,6 @@
 package io.spirula.tools.rgwadmin;
 
+import io.spirula.common.env.Futures;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.value.HostPort;
 import io.spirula.rgw.admin.AdminParameters;
@@ -7,6 +8,7 @@ import io.spirula.rgw.sync.SyncException;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.ZoneConfigStore;
+import io.spirula.tools.CommandFailed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +31,7 @@ final class StagingPeriodLookup {
     private StagingPeriodLookup() {}
 
     static Period draft(AdminInvocation session) {
-        return AdminInvocation.await(session.store().draft());
+        return Futures.await(session.store().draft());
     }
 
     /**
@@ -38,7 +40,7 @@ final class StagingPeriodLookup {
      */
     static Period save(AdminInvocation session, Period draft) {
         if (!draft.equals(draft(session))) {
-            AdminInvocation.await(session.store().put(ZoneConfigStore.DRAFT, realm(session, draft, NO_REALM)));
+            Futures.await(session.store().put(ZoneConfigStore.DRAFT, realm(session, draft, NO_REALM)));
         }
         return draft;
     }
@@ -67,7 +69,7 @@ final class StagingPeriodLookup {
     static Period realm(AdminInvocation session, Period period, String failure) {
         if (period.realmId().isEmpty()
                 || !List.of("", period.realmId(), period.realmName()).contains(named(session, "realm"))) {
-            throw AdminCommandFailed.notFound(failure + NOT_FOUND);
+            throw CommandFailed.notFound(failure + NOT_FOUND);
         }
         return period;
     }
@@ -92,7 +94,7 @@ final class StagingPeriodLookup {
         return candidates.stream()
                 .filter(group -> !group.id().isEmpty())
                 .findFirst()
-                .orElseThrow(() -> AdminCommandFailed.notFound(failure + NOT_FOUND));
+                .orElseThrow(() -> CommandFailed.notFound(failure + NOT_FOUND));
     }
 
     static Period.Zone zone(AdminInvocation session) {
@@ -102,7 +104,7 @@ final class StagingPeriodLookup {
     /** Returns the zone of the staging period that the options name, or else this cluster's zone. */
     static Period.Zone zone(AdminInvocation session, String failure) {
         String name = named(session, "zone");
-        return AdminCommandFailed.found(
+        return CommandFailed.found(
                 draft(session).zone(name.isEmpty() ? self(session).id() : name), failure + NOT_FOUND);
     }
 
@@ -138,7 +140,7 @@ final class StagingPeriodLookup {
         String own = membership.period().nameOf(id);
         if (membership.isInRealm()
                 && !List.of("", id, own, draft(session).nameOf(id)).contains(name)) {
-            throw AdminCommandFailed.notFound("ERROR: this cluster is zone " + own + ", not " + name
+            throw CommandFailed.notFound("ERROR: this cluster is zone " + own + ", not " + name
                     + ": choose the cluster with -c or CEPH_CONF");
         }
         Period.ZoneGroup ownGroup = membership.group();
@@ -149,8 +151,8 @@ final class StagingPeriodLookup {
                                 ownGroup.name(),
                                 draft(session).groupOf(id).name())
                         .contains(group)) {
-            throw AdminCommandFailed.notFound("ERROR: this cluster is in zonegroup " + ownGroup.name() + ", not "
-                    + group + ": choose the cluster with -c or CEPH_CONF");
+            throw CommandFailed.notFound("ERROR: this cluster is in zonegroup " + ownGroup.name() + ", not " + group
+                    + ": choose the cluster with -c or CEPH_CONF");
         }
     }
 
@@ -164,7 +166,7 @@ final class StagingPeriodLookup {
 
     static String checkName(String name) {
         if (!name.matches("[\\w.-]{1,64}")) {
-            throw AdminCommandFailed.invalid(
+            throw CommandFailed.invalid(
                     "ERROR: the name '" + name + "' must have up to 64 letters, digits, '.', '-' and '_'");
         }
         return name;
@@ -178,7 +180,7 @@ final class StagingPeriodLookup {
         for (String url : urls) {
             Matcher parts = ENDPOINT.matcher(url);
             if (!parts.matches() || parts.group(1) != null && !HostPort.isPort(parts.group(1))) {
-                throw AdminCommandFailed.invalid("ERROR: '" + url + "' is not an endpoint like http://host:7480");
+                throw CommandFailed.invalid("ERROR: '" + url + "' is not an endpoint like http://host:7480");
             }
         }
         return urls.stream().map(url -> url.replaceFirst("/$", "")).toList();
@@ -190,9 +192,9 @@ final class StagingPeriodLookup {
      */
     static <T> T await(String failure, CompletableFuture<T> result) {
         try {
-            return AdminInvocation.await(result);
+            return Futures.await(result);
         } catch (SyncException e) {
-            throw AdminCommandFailed.invalid(failure + e.getMessage());
+            throw CommandFailed.invalid(failure + e.getMessage());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.spirula.tools.rgwadmin;
 
+import io.spirula.common.env.Futures;
 import io.spirula.common.format.NumberFormats;
 import io.spirula.common.store.BackupRetention;
 import io.spirula.common.types.Errno;
@@ -8,6 +9,7 @@ import io.spirula.rgw.daemon.SyncPause;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.file.FileStore;
 import io.spirula.rgw.store.file.StoreBackups;
+import io.spirula.tools.CommandFailed;
 import io.spirula.tools.rgwadmin.AdminAction.OnBackup;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -59,19 +61,19 @@ final class StandaloneBackupCommands implements StoreBackups.Observer {
 
     private Path directory(String option) {
         if (parameters.text(option).isEmpty()) {
-            throw AdminCommandFailed.invalid("ERROR: --" + option + " was not specified");
+            throw CommandFailed.invalid("ERROR: --" + option + " was not specified");
         }
         return Path.of(parameters.text(option));
     }
 
     private void create(AdminInvocation session) {
         if (!(session.gateway().store() instanceof FileStore store)) {
-            throw AdminCommandFailed.invalid("ERROR: 'backup create' needs --standalone; ceph-monstore-tool backs up"
+            throw CommandFailed.invalid("ERROR: 'backup create' needs --standalone; ceph-monstore-tool backs up"
                     + " the users and buckets of a cluster");
         }
         long days = parameters.duration("keep-days", Duration.ofDays(1), 0);
         if (days > 9999) {
-            throw AdminCommandFailed.invalid("ERROR: --keep-days is a number from 0 to 9999");
+            throw CommandFailed.invalid("ERROR: --keep-days is a number from 0 to 9999");
         }
         BackupRetention retention = parameters.has("keep-days") ? new BackupRetention((int) days) : null;
         StoreBackups.Result result =
@@ -83,7 +85,7 @@ final class StandaloneBackupCommands implements StoreBackups.Observer {
     private static void resume(AdminInvocation session) {
         if (session.gateway().store() instanceof FileStore store
                 && store.backups().isSyncPaused()) {
-            boolean wasMaster = AdminInvocation.await(session.store().markRestored());
+            boolean wasMaster = Futures.await(session.store().markRestored());
             store.backups().resumeSync();
             if (wasMaster) {
                 session.err().println(BackupCommands.RESTORED_MASTER);
@@ -107,7 +109,7 @@ final class StandaloneBackupCommands implements StoreBackups.Observer {
     private void restore() {
         Path backup = directory("backup-dir");
         if (parameters.has("state") && parameters.text("state").isEmpty()) {
-            throw AdminCommandFailed.invalid("ERROR: --state needs a time that 'backup list' shows");
+            throw CommandFailed.invalid("ERROR: --state needs a time that 'backup list' shows");
         }
         StoreBackups.Result result =
                 StoreBackups.restore(backup, parameters.text("state"), directory("standalone"), this);
@@ -123,7 +125,7 @@ final class StandaloneBackupCommands implements StoreBackups.Observer {
 
     private static void failIfDamaged(StoreBackups.Result result, String text) {
         if (result.damagedPieces() > 0) {
-            throw new AdminCommandFailed(Errno.EIO, "ERROR: " + result.damagedPieces() + " " + text);
+            throw new CommandFailed(Errno.EIO, "ERROR: " + result.damagedPieces() + " " + text);
         }
     }
 

@@ -6,6 +6,7 @@ import static io.spirula.tools.rgwadmin.StagingPeriodLookup.group;
 import static io.spirula.tools.rgwadmin.StagingPeriodLookup.save;
 import static io.spirula.tools.rgwadmin.StagingPeriodLookup.zone;
 
+import io.spirula.common.env.Futures;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.types.Errno;
 import io.spirula.rgw.admin.AdminParameters;
@@ -16,6 +17,7 @@ import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.SyncPolicy;
 import io.spirula.rgw.zone.ZoneJson;
+import io.spirula.tools.CommandFailed;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -97,8 +99,8 @@ final class SyncPolicyCommands {
     private static Bucket bucket(AdminInvocation session) {
         try {
             return session.bucket();
-        } catch (AdminCommandFailed e) {
-            throw AdminCommandFailed.notFound(e.getMessage() + "\nERROR: could not init bucket: " + NOT_FOUND);
+        } catch (CommandFailed e) {
+            throw CommandFailed.notFound(e.getMessage() + "\nERROR: could not init bucket: " + NOT_FOUND);
         }
     }
 
@@ -116,8 +118,8 @@ final class SyncPolicyCommands {
                 .orElseThrow(() -> missing("group", id));
     }
 
-    private static AdminCommandFailed missing(String kind, String id) {
-        return AdminCommandFailed.notFound("ERROR: could not find " + kind + " '" + id + "'");
+    private static CommandFailed missing(String kind, String id) {
+        return CommandFailed.notFound("ERROR: could not find " + kind + " '" + id + "'");
     }
 
     private static void setStatus(AdminInvocation session, boolean creates) {
@@ -126,7 +128,7 @@ final class SyncPolicyCommands {
             case "enabled" -> SyncPolicy.Status.ENABLED;
             case "allowed" -> SyncPolicy.Status.ALLOWED;
             case "forbidden" -> SyncPolicy.Status.FORBIDDEN;
-            default -> throw AdminCommandFailed.invalid("ERROR: unrecognized status" + STATES);
+            default -> throw CommandFailed.invalid("ERROR: unrecognized status" + STATES);
         };
         change(session, id, old -> {
             if (old == null && !creates) {
@@ -165,12 +167,12 @@ final class SyncPolicyCommands {
                         zones(session, "source-zone", missing).getFirst(),
                         zones(session, "dest-zone", missing).getFirst());
                 if (ends.contains(SyncPolicy.ANY)) {
-                    throw AdminCommandFailed.invalid("ERROR: a directional flow leads from one zone to another one");
+                    throw CommandFailed.invalid("ERROR: a directional flow leads from one zone to another one");
                 }
                 key = String.join(" ", ends); // Ceph tells directional flows apart by their zones.
                 edit = old -> adds ? new SyncPolicy.Flow(String.join(" ", ends), false, ends) : null;
             }
-            default -> throw AdminCommandFailed.invalid("ERROR: --flow-type invalid" + FLOWS);
+            default -> throw CommandFailed.invalid("ERROR: --flow-type invalid" + FLOWS);
         }
         changeGroup(session, flows -> with(flows, flow -> flow.id().equals(key), edit), pipes -> pipes);
     }
@@ -193,7 +195,7 @@ final class SyncPolicyCommands {
             String destination = options.has("dest-bucket") ? options.text("dest-bucket") : old.destBucket();
             List<String> same = List.of(SyncPolicy.ANY, options.has("bucket") ? options.text("bucket") : source);
             if (!same.contains(source) || !same.contains(destination)) {
-                throw new AdminCommandFailed(
+                throw new CommandFailed(
                         Errno.EOPNOTSUPP,
                         "ERROR: objects are replicated to the same bucket in the other zone,"
                                 + " and not to another bucket");
@@ -238,12 +240,12 @@ final class SyncPolicyCommands {
         List<String> names = new ArrayList<>(session.list(option));
         names.addAll(session.list(option.replace("zone", "zone-id")));
         if (names.isEmpty() && !missing.isEmpty()) {
-            throw AdminCommandFailed.invalid("ERROR: --" + option + missing);
+            throw CommandFailed.invalid("ERROR: --" + option + missing);
         }
         names.replaceAll(name -> {
             Period.Zone zone = period.zone(name);
             if (zone == null && !name.equals(SyncPolicy.ANY)) {
-                throw AdminCommandFailed.notFound("ERROR: the realm has no zone " + name);
+                throw CommandFailed.notFound("ERROR: the realm has no zone " + name);
             }
             return zone == null ? name : zone.id();
         });
@@ -264,8 +266,7 @@ final class SyncPolicyCommands {
 
     private static List<String> minus(List<String> zones, List<String> fewer) {
         if (zones.contains(SyncPolicy.ANY) && !fewer.isEmpty() && !fewer.contains(SyncPolicy.ANY)) {
-            throw AdminCommandFailed.invalid(
-                    "ERROR: no single zone can be removed from '*': name those that stay instead");
+            throw CommandFailed.invalid("ERROR: no single zone can be removed from '*': name those that stay instead");
         }
         return fewer.contains(SyncPolicy.ANY)
                 ? List.of()
@@ -333,7 +334,7 @@ final class SyncPolicyCommands {
         String revision = session.gateway().uniqueName();
         UnaryOperator<Bucket> change = old -> old.withDocument(document, edit.apply(old.document(document)))
                 .withDocument(SyncPolicy.REVISION, revision);
-        AdminInvocation.await(session.gateway().buckets().update(bucket, change));
+        Futures.await(session.gateway().buckets().update(bucket, change));
     }
 
     private static void showGroups(AdminInvocation session) {

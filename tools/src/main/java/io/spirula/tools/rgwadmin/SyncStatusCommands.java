@@ -3,6 +3,7 @@ package io.spirula.tools.rgwadmin;
 import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.common.types.Errno;
 import io.spirula.rgw.admin.BucketAdmin;
 import io.spirula.rgw.admin.SyncStatusDocument;
@@ -15,6 +16,7 @@ import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.SyncStatus;
 import io.spirula.rgw.zone.ZoneConfigStore;
+import io.spirula.tools.CommandFailed;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;
@@ -108,7 +110,7 @@ record SyncStatusCommands(
     }
 
     private void status() {
-        SyncStatus status = AdminInvocation.await(session.store().find(ZoneConfigStore.STATUS, SyncStatus.class));
+        SyncStatus status = Futures.await(session.store().find(ZoneConfigStore.STATUS, SyncStatus.class));
         if (session.has("format")) {
             session.print(SyncStatusDocument.write(session.formatter(), membership, status));
             return;
@@ -173,7 +175,7 @@ record SyncStatusCommands(
     }
 
     private @Nullable SyncBacklog backlogOf(String zone) {
-        return AdminInvocation.await(session.store().find(ZoneConfigStore.BACKLOG + zone, SyncBacklog.class));
+        return Futures.await(session.store().find(ZoneConfigStore.BACKLOG + zone, SyncBacklog.class));
     }
 
     private String metadata(@Nullable SyncStatus status) {
@@ -258,8 +260,8 @@ record SyncStatusCommands(
         String name = BucketAdmin.name(bucket);
         int max = Math.clamp(session.number("max-entries", MAX_LISTED), 1, 1_000_000);
         Bytes prefix = Bytes.of(session.text(session.has("object") ? "object" : "prefix"));
-        List<SyncLogEntry> marks = AdminInvocation.await(session.site().audit().waiting(bucket, prefix, max));
-        SyncStatus status = AdminInvocation.await(session.store().find(ZoneConfigStore.STATUS, SyncStatus.class));
+        List<SyncLogEntry> marks = Futures.await(session.site().audit().waiting(bucket, prefix, max));
+        SyncStatus status = Futures.await(session.store().find(ZoneConfigStore.STATUS, SyncStatus.class));
         header();
         line("bucket", name + " (" + bucket.id() + ")");
         for (Period.Zone zone : membership.neighbours()) {
@@ -351,8 +353,8 @@ record SyncStatusCommands(
         Duration pause = Duration.ofMillis(Math.clamp(pauseMs, 1, Integer.MAX_VALUE));
         Duration timeout = Duration.ofSeconds(Math.min(timeoutSeconds, Integer.MAX_VALUE));
         for (Period.Zone zone : peers("source-zone")) {
-            if (!AdminInvocation.await(session.site().audit().catchUp(bucket, zone.id(), pause, timeout))) {
-                throw new AdminCommandFailed(
+            if (!Futures.await(session.site().audit().catchUp(bucket, zone.id(), pause, timeout))) {
+                throw new CommandFailed(
                         Errno.ETIMEDOUT,
                         "bucket sync checkpoint failed: changes of zone " + zone.name() + " have not arrived in time");
             }
@@ -366,7 +368,7 @@ record SyncStatusCommands(
                 .filter(zone -> name.isEmpty() || zone.name().equals(name))
                 .toList();
         if (peers.isEmpty()) {
-            throw AdminCommandFailed.notFound("ERROR: there is no other zone" + (name.isEmpty() ? "" : " " + name));
+            throw CommandFailed.notFound("ERROR: there is no other zone" + (name.isEmpty() ? "" : " " + name));
         }
         return peers;
     }
@@ -376,7 +378,7 @@ record SyncStatusCommands(
         PrintStream out = session.out();
         boolean equal = true;
         for (Period.Zone zone : peers("dest-zone")) {
-            SyncVerifier.Report report = AdminInvocation.await(session.site()
+            SyncVerifier.Report report = Futures.await(session.site()
                     .audit()
                     .verify(bucket, zone.id(), !session.parameters().isOn("skip-data")));
             String scope = report.prefixes().contains("") ? "" : " below " + String.join(", ", report.prefixes());
@@ -397,8 +399,8 @@ record SyncStatusCommands(
             equal &= report.differences() == 0;
         }
         if (!equal) {
-            throw new AdminCommandFailed(
-                    1, "the zones differ; 'radosgw-admin sync status' tells whether changes are on their way");
+            throw new CommandFailed(
+                    "the zones differ; 'radosgw-admin sync status' tells whether changes are on their way");
         }
     }
 
@@ -431,7 +433,7 @@ record SyncStatusCommands(
                 continue;
             }
             List<SyncBacklog.PendingChange> missing =
-                    AdminInvocation.await(session.site().audit().missing(backlog));
+                    Futures.await(session.site().audit().missing(backlog));
             long unlisted = backlog.changes() - backlog.listed().size();
             out.println("All that zone " + zone.name() + " acknowledged before " + time(backlog.countedMs())
                     + " has arrived"

@@ -1,5 +1,6 @@
 package io.spirula.tools.rgwadmin;
 
+import io.spirula.common.env.Futures;
 import io.spirula.common.format.TimeFormats;
 import io.spirula.rgw.admin.AccountAdmin;
 import io.spirula.rgw.admin.AdminParameters;
@@ -7,6 +8,7 @@ import io.spirula.rgw.admin.UserAdmin;
 import io.spirula.rgw.admin.UserDocument;
 import io.spirula.rgw.gateway.StorageUsage;
 import io.spirula.rgw.gateway.User;
+import io.spirula.tools.CommandFailed;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
@@ -132,7 +134,7 @@ final class UserCommands {
 
     private static void info(AdminInvocation session) {
         if (session.parameters().user().isEmpty() && !session.has("access-key")) {
-            throw AdminCommandFailed.invalid("ERROR: --uid or --access-key required");
+            throw CommandFailed.invalid("ERROR: --uid or --access-key required");
         }
         ofUser("fetch user info", UserAdmin::find).run(session);
     }
@@ -144,12 +146,12 @@ final class UserCommands {
     private static void statistics(AdminInvocation session) {
         AdminParameters parameters = session.parameters();
         if (parameters.user().isEmpty()) {
-            throw AdminCommandFailed.invalid("ERROR: uid not specified");
+            throw CommandFailed.invalid("ERROR: uid not specified");
         }
-        User user = AdminCommandFailed.found(
-                AdminInvocation.await(session.gateway().users().find(parameters.user())),
+        User user = CommandFailed.found(
+                Futures.await(session.gateway().users().find(parameters.user())),
                 "User has not been initialized or user does not exist");
-        StorageUsage usage = AdminInvocation.await(session.gateway().buckets().usage(user));
+        StorageUsage usage = Futures.await(session.gateway().buckets().usage(user));
         String now = TimeFormats.utc(session.gateway().clock().now());
         session.print(session.formatter()
                 .openObject("result")

@@ -10,6 +10,7 @@ import static io.spirula.tools.rgwadmin.StagingPeriodLookup.self;
 import static io.spirula.tools.rgwadmin.StagingPeriodLookup.zone;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.spirula.common.env.Futures;
 import io.spirula.common.types.Errno;
 import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.ZoneDocument;
@@ -17,6 +18,7 @@ import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.ZoneConfigStore;
+import io.spirula.tools.CommandFailed;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -64,7 +66,7 @@ final class ZoneCommands {
                 .takes("--zone-id")
                 .runs(s -> {
                     if (StagingPeriodLookup.named(s, "zone").isEmpty()) {
-                        throw AdminCommandFailed.invalid("no zone name or id provided");
+                        throw CommandFailed.invalid("no zone name or id provided");
                     }
                     zone(s);
                 });
@@ -83,7 +85,7 @@ final class ZoneCommands {
      */
     static StorageClassPlacement placement(AdminInvocation session) {
         if (!session.text("placement-id").equals(ZoneDocument.PLACEMENT)) {
-            throw AdminCommandFailed.invalid("ERROR: --placement-id must be " + ZoneDocument.PLACEMENT);
+            throw CommandFailed.invalid("ERROR: --placement-id must be " + ZoneDocument.PLACEMENT);
         }
         return session.gateway().placement();
     }
@@ -92,7 +94,7 @@ final class ZoneCommands {
     private static Period.Zone own(AdminInvocation session) {
         Period.Zone zone = zone(session);
         if (!zone.id().equals(self(session).id())) {
-            throw AdminCommandFailed.notFound("unable to initialize zone: " + NOT_FOUND);
+            throw CommandFailed.notFound("unable to initialize zone: " + NOT_FOUND);
         }
         return zone;
     }
@@ -111,7 +113,7 @@ final class ZoneCommands {
             String reason = own == null || own.name().equals(name)
                     ? "(17) File exists"
                     : "a cluster has one zone, and this one is " + own.name();
-            throw new AdminCommandFailed(Errno.EEXIST, "failed to create zone " + name + ": " + reason);
+            throw new CommandFailed(Errno.EEXIST, "failed to create zone " + name + ": " + reason);
         }
         StagingPeriodLookup.await(
                 "failed to create zone: ", session.site().periods().prepareJoin(session.isForced()));
@@ -126,7 +128,7 @@ final class ZoneCommands {
         Period.ZoneGroup group = group(session);
         Period.Zone zone = zone(session);
         if (group.zone(zone.id()) == null) {
-            throw new AdminCommandFailed(
+            throw new CommandFailed(
                     Errno.EOPNOTSUPP,
                     "ERROR: zone " + zone.name() + " has the objects of another zone group, and cannot move");
         }
@@ -156,7 +158,7 @@ final class ZoneCommands {
                 key.path("access_key").asText(old.accessKey()),
                 key.path("secret_key").asText(old.secretKey()));
         edited.requireSame(out -> ZoneDocument.zone(out, session.gateway().placement(), draft(session), self));
-        AdminInvocation.await(session.store().put(ZoneConfigStore.SELF, self));
+        Futures.await(session.store().put(ZoneConfigStore.SELF, self));
         print(session, zone);
     }
 
@@ -182,15 +184,15 @@ final class ZoneCommands {
         boolean isOwn = old.id().equals(self.id()) || draft.zone(old.id()) == null;
         Period.Zone namesake = draft.zone(name);
         if (namesake != null && !namesake.id().equals(old.id())) {
-            throw new AdminCommandFailed(Errno.EEXIST, "ERROR: the realm has a zone " + name + " already");
+            throw new CommandFailed(Errno.EEXIST, "ERROR: the realm has a zone " + name + " already");
         }
         if (name.equals(Period.DEFAULT_NAME) && !old.id().equals(name)) {
             // A cluster that joins would take that zone for its own.
-            throw AdminCommandFailed.invalid("ERROR: a zone of a realm cannot have the name " + name);
+            throw CommandFailed.invalid("ERROR: a zone of a realm cannot have the name " + name);
         }
         boolean hasKey = options.has("access-key") || options.has("secret-key");
         if (hasKey && !isOwn) {
-            throw AdminCommandFailed.invalid("ERROR: the key of zone " + name + " is set on its own cluster");
+            throw CommandFailed.invalid("ERROR: the key of zone " + name + " is set on its own cluster");
         }
         RealmMembership.ZoneIdentity next = new RealmMembership.ZoneIdentity(
                 old.id(),
@@ -208,7 +210,7 @@ final class ZoneCommands {
                 List.copyOf(sources));
         save(session, draft.with(withMaster(session, group.with(zone), zone)));
         if (isOwn) {
-            AdminInvocation.await(session.store().put(ZoneConfigStore.SELF, next));
+            Futures.await(session.store().put(ZoneConfigStore.SELF, next));
         }
         return zone;
     }

@@ -15,6 +15,7 @@ import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.ZoneDocument;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.zone.Period;
+import io.spirula.tools.CommandFailed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -58,7 +59,7 @@ final class ZoneGroupCommands {
                 .takes("--zonegroup-id")
                 .runs(s -> {
                     if (StagingPeriodLookup.named(s, "zonegroup").isEmpty()) {
-                        throw AdminCommandFailed.invalid("no zonegroup name or id provided");
+                        throw CommandFailed.invalid("no zonegroup name or id provided");
                     }
                     group(s);
                 });
@@ -97,7 +98,7 @@ final class ZoneGroupCommands {
 
     private static void requireFree(AdminInvocation session, String name, String ownId) {
         if (!List.of("", ownId).contains(draft(session).group(name).id())) {
-            throw new AdminCommandFailed(Errno.EEXIST, "failed to create zonegroup " + name + ": (17) File exists");
+            throw new CommandFailed(Errno.EEXIST, "failed to create zonegroup " + name + ": (17) File exists");
         }
     }
 
@@ -106,7 +107,7 @@ final class ZoneGroupCommands {
         requireFree(session, name, old.id());
         Period.Zone master = old.zone(options.text("master-zone"));
         if (options.has("master-zone") && master == null) {
-            throw AdminCommandFailed.notFound(
+            throw CommandFailed.notFound(
                     "zone name " + options.text("master-zone") + " not found in zonegroup " + name);
         }
         Period.ZoneGroup group = new Period.ZoneGroup(
@@ -168,7 +169,7 @@ final class ZoneGroupCommands {
                 old.policy());
         requireFree(session, group.name(), old.id());
         if (!names(group).equals(names(old)) || group.zone(group.master()) == null && !zones.isEmpty()) {
-            throw AdminCommandFailed.invalid("ERROR: the document must have the group's zones with their ids and names,"
+            throw CommandFailed.invalid("ERROR: the document must have the group's zones with their ids and names,"
                     + " and one of them as master_zone");
         }
         Period changed = draft(session).with(group);
@@ -193,7 +194,7 @@ final class ZoneGroupCommands {
         Period.ZoneGroup group = group(session);
         if (group.id().equals(draft.masterGroupId())
                 && draft.groups().size() + group.zones().size() > 1) {
-            throw AdminCommandFailed.invalid(
+            throw CommandFailed.invalid(
                     "ERROR: zonegroup " + group.name() + " is the master: promote a zone of another one first");
         }
         save(session, draft.without(group));
@@ -202,7 +203,7 @@ final class ZoneGroupCommands {
     private static void removeZone(AdminInvocation session) {
         String name = StagingPeriodLookup.named(session, "zone");
         if (name.isEmpty()) {
-            throw AdminCommandFailed.invalid("no --zone-id or --rgw-zone name provided");
+            throw CommandFailed.invalid("no --zone-id or --rgw-zone name provided");
         }
         if (StagingPeriodLookup.namesFormerDefault(session, "zonegroup")
                 && StagingPeriodLookup.namesFormerDefault(session, "zone")) {
@@ -214,8 +215,8 @@ final class ZoneGroupCommands {
                         && !own.id().isEmpty()
                 ? own
                 : group(session);
-        Period.Zone zone = AdminCommandFailed.found(
-                group.zone(name), "zone name " + name + " not found in zonegroup " + group.name());
+        Period.Zone zone =
+                CommandFailed.found(group.zone(name), "zone name " + name + " not found in zonegroup " + group.name());
         print(session, remove(session, zone));
     }
 
@@ -223,8 +224,7 @@ final class ZoneGroupCommands {
     static Period.ZoneGroup remove(AdminInvocation session, Period.Zone zone) {
         Period draft = draft(session);
         if (zone.id().equals(current(session).master())) {
-            throw AdminCommandFailed.invalid(
-                    "ERROR: zone " + zone.name() + " is the master: promote another one first");
+            throw CommandFailed.invalid("ERROR: zone " + zone.name() + " is the master: promote another one first");
         }
         Period.ZoneGroup rest = draft.groupOf(zone.id()).without(zone.id());
         save(session, draft.with(rest));

@@ -5,6 +5,7 @@ import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.host.setup.NewCluster;
 import io.spirula.osd.daemon.OsdMain;
+import io.spirula.tools.CommandFailed;
 import io.spirula.tools.launch.MonCommand;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -57,7 +58,7 @@ record ClusterCreator(ClusterDirectory clusterDir, ClusterSpec plan) {
                 .completeOnTimeout(List.of("each daemon within " + MKFS_SECONDS + " s"), MKFS_SECONDS, TimeUnit.SECONDS)
                 .join();
         if (!failed.isEmpty()) {
-            throw new VstartException("vstart: cannot create the store of " + String.join(", ", failed));
+            throw new CommandFailed("vstart: cannot create the store of " + String.join(", ", failed));
         }
     }
 

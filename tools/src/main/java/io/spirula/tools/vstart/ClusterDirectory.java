@@ -3,6 +3,7 @@ package io.spirula.tools.vstart;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.store.AtomicFile;
 import io.spirula.common.store.DirectoryTreeDeleter;
+import io.spirula.tools.CommandFailed;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
@@ -104,7 +105,7 @@ record ClusterDirectory(Path root) {
     List<String> daemons() {
         String listed = CephConf.load(conf()).raw("global", DAEMONS);
         if (listed == null) {
-            throw new VstartException(conf() + " was not written by vstart: it lists no '" + DAEMONS + "'");
+            throw new CommandFailed(conf() + " was not written by vstart: it lists no '" + DAEMONS + "'");
         }
         return List.of(listed.split(" "));
     }
@@ -156,7 +157,7 @@ record ClusterDirectory(Path root) {
     private int lastPort(String value) {
         Matcher port = Pattern.compile(".*(?::|port=)(\\d{1,5})\\b").matcher(value);
         if (!port.lookingAt()) {
-            throw new VstartException("vstart: '" + value + "' in " + conf() + " names no port");
+            throw new CommandFailed("vstart: '" + value + "' in " + conf() + " names no port");
         }
         return Integer.parseInt(port.group(1));
     }
@@ -311,11 +312,11 @@ record ClusterDirectory(Path root) {
     /**
      * Checks that ceph.conf can name paths in this directory.
      *
-     * @throws VstartException if the directory's path has a character of the configuration syntax
+     * @throws CommandFailed if the directory's path has a character of the configuration syntax
      */
     void requireUsable() {
         if (root.toString().chars().anyMatch(c -> CONF_SYNTAX.indexOf(c) >= 0)) {
-            throw new VstartException(
+            throw new CommandFailed(
                     "vstart: ceph.conf cannot name " + root + ": choose a path without any of " + CONF_SYNTAX);
         }
     }

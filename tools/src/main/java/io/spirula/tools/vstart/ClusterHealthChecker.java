@@ -7,12 +7,13 @@ import io.spirula.librados.RadosException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the health of a cluster through a client. */
 public final class ClusterHealthChecker {
-    private static final Duration PAUSE = Duration.ofMillis(100);
+    static final long PAUSE_MILLIS = 100;
 
     private ClusterHealthChecker() {}
 
@@ -24,34 +25,39 @@ public final class ClusterHealthChecker {
      * @param check called before every attempt; throws an exception to stop waiting
      */
     public static @Nullable String await(Supplier<Rados> connect, int osds, Duration most, Runnable check) {
-        long deadline = System.nanoTime() + most.toNanos();
-        String missing = "no monitor answers";
-        while (System.nanoTime() - deadline < 0) {
-            check.run();
-            try (Rados rados = connect.get()) {
-                while (System.nanoTime() - deadline < 0) {
-                    check.run();
-                    missing = missing(rados, osds);
-                    if (missing == null) {
-                        return null;
-                    }
-                    pause();
-                }
-            } catch (RadosException e) {
-                missing = "no monitor answers: " + e.getMessage();
-                pause();
-            }
-        }
-        return missing;
-    }
-
-    private static void pause() {
         try {
-            Thread.sleep(PAUSE);
+            return poll(connect, most, check, rados -> missing(rados, osds));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while waiting for a cluster", e);
         }
+    }
+
+    /** Asks a cluster for a problem until it has none, as {@link #await} does. */
+    static @Nullable String poll(
+            Supplier<Rados> connect, Duration most, Runnable check, Function<Rados, @Nullable String> problem)
+            throws InterruptedException {
+        long began = System.nanoTime();
+        String last = "no monitor answers";
+        while (System.nanoTime() - began < most.toNanos()) {
+            check.run();
+            try (Rados rados = connect.get()) {
+                while (System.nanoTime() - began < most.toNanos()) {
+                    check.run();
+                    last = problem.apply(rados);
+                    if (last == null) {
+                        return null;
+                    }
+                    // A tenth of the time so far, because frequent queries delay a start that is slow already.
+                    long tenth = Duration.ofNanos(System.nanoTime() - began).toMillis() / 10;
+                    Thread.sleep(Math.clamp(tenth, PAUSE_MILLIS, 10 * PAUSE_MILLIS));
+                }
+            } catch (RadosException e) {
+                last = "no monitor answers: " + e.getMessage();
+                Thread.sleep(PAUSE_MILLIS);
+            }
+        }
+        return last;
     }
 
     /**

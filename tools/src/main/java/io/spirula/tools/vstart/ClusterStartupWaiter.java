@@ -1,5 +1,11 @@
 package io.spirula.tools.vstart;
 
+import org.jspecify.annotations.Nullable;
+import io.spirula.host.HostNetwork;
+import io.spirula.common.types.EntityAddr;
+import java.net.InetSocketAddress;
+import java.util.function.BooleanSupplier;
+import static io.spirula.tools.vstart.ClusterHealthChecker.PAUSE_MILLIS;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
@@ -8,6 +14,7 @@ import io.spirula.host.plan.ClusterCommand;
 import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
+import io.spirula.tools.CommandFailed;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -21,14 +28,14 @@ record ClusterStartupWaiter(ClusterDirectory clusterDir, List<DaemonProcess> dae
     /** The time without changes after which the cluster's remaining problems are considered permanent. */
     private static final Duration STEADY = Duration.ofSeconds(10);
 
-    private static final long PAUSE_MILLIS = 100;
+    
 
     /**
      * Waits until the given daemons have joined the cluster. If they are all of the cluster's daemons, also waits until
      * the cluster is healthy or its state stops changing.
      *
      * @return the remaining health problems
-     * @throws VstartException if a daemon ends or does not join within a minute
+     * @throws CommandFailed if a daemon ends or does not join within a minute
      */
     List<String> await(List<DaemonProcess> chosen) throws InterruptedException {
         if (chosen.stream().anyMatch(DaemonProcess::isServer)) {
@@ -44,7 +51,7 @@ record ClusterStartupWaiter(ClusterDirectory clusterDir, List<DaemonProcess> dae
 
     private void awaitGateway(List<DaemonProcess> chosen, Duration timeout) throws InterruptedException {
         if (!awaitListener(clusterDir.gatewayPort(), timeout, () -> requireRunning(chosen))) {
-            throw new VstartException("vstart: the S3 gateway does not listen after " + timeout.toSeconds() + " s: see "
+            throw new CommandFailed("vstart: the S3 gateway does not listen after " + timeout.toSeconds() + " s: see "
                     + clusterDir.root().resolve("log"));
         }
     }
@@ -55,68 +62,46 @@ record ClusterStartupWaiter(ClusterDirectory clusterDir, List<DaemonProcess> dae
      * @param check called before every attempt; throws an exception to stop waiting
      */
     static boolean awaitListener(int port, Duration timeout, Runnable check) throws InterruptedException {
+        EntityAddr address = EntityAddr.msgr2(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
+        return awaitState(() -> HostNetwork.answers(address), timeout, check);
+    }
+
+    private static boolean awaitState(BooleanSupplier isReached, Duration timeout, Runnable check) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (System.nanoTime() - deadline < 0) {
             check.run();
-            try {
-                new Socket(InetAddress.getLoopbackAddress(), port).close();
+            if (isReached.getAsBoolean()) {
                 return true;
-            } catch (IOException e) {
-                Thread.sleep(PAUSE_MILLIS); // It does not listen yet.
             }
+            Thread.sleep(PAUSE_MILLIS);
         }
         return false;
     }
 
     private List<String> awaitCluster(List<DaemonProcess> chosen) throws InterruptedException {
-        StartupWait wait = new StartupWait(chosen);
-        while (wait.hasTime()) {
-            requireRunning(chosen);
-            long monitors =
-                    daemons.stream().filter(ClusterStartupWaiter::isMonitor).count();
-            long running = daemons.stream()
-                    .filter(d -> isMonitor(d) && d.running().isPresent())
-                    .count();
-            if (chosen.size() < daemons.size() && 2 * running <= monitors) {
-                wait.missing = List.of();
-                wait.troubles = List.of(running + " of " + monitors
-                        + " monitors run: no quorum, unless the others were taken out of the monitor map");
-                if (chosen.stream().filter(ClusterStartupWaiter::isMonitor).allMatch(DaemonProcess::hasStarted)) {
-                    return wait.troubles;
-                }
-                Thread.sleep(PAUSE_MILLIS); // A monitor may still end, for example because its store is gone.
-                continue;
-            }
-            try (Rados rados = connect(Duration.ofSeconds(2))) {
-                while (wait.hasTime()) {
-                    requireRunning(chosen);
-                    ClusterStartupStatus state = new ClusterStartupStatus(
-                            ClusterCommand.of("status").ask(rados),
-                            ClusterCommand.of("osd dump").ask(rados));
-                    if (wait.isOver(state)) {
-                        return state.complaints();
-                    }
-                    Thread.sleep(wait.pauseMillis());
-                }
-            } catch (RadosException e) {
-                wait.missing = List.of("no monitor answers: " + e.getMessage());
-                Thread.sleep(PAUSE_MILLIS);
-            }
+        List<DaemonProcess> monitors = daemons.stream().filter(ClusterStartupWaiter::isMonitor).toList();
+        long running = monitors.stream().filter(d -> d.running().isPresent()).count();
+        if (chosen.size() < daemons.size() && 2 * running <= monitors.size()) {
+            // A monitor may still end, for example because its store is gone.
+            awaitState(() -> chosen.stream().filter(monitors::contains).allMatch(DaemonProcess::hasStarted), TIMEOUT, () -> requireRunning(chosen));
+            return List.of(running + " of " + monitors.size()
+                    + " monitors run: no quorum, unless the others were taken out of the monitor map");
         }
-        if (!wait.missing.isEmpty()) {
-            throw new VstartException(
-                    "vstart: not started within " + TIMEOUT.toSeconds() + " s: " + String.join(", ", wait.missing)
+        StartupWait wait = new StartupWait(chosen);
+        String missing = ClusterHealthChecker.poll(() -> connect(Duration.ofSeconds(2)), TIMEOUT, () -> requireRunning(chosen), wait::missing);
+        if (missing != null && !missing.isEmpty()) {
+            throw new CommandFailed("vstart: not started within " + TIMEOUT.toSeconds() + " s: " + missing
                             + "\nlogs: " + clusterDir.root().resolve("log"));
         }
-        return wait.troubles;
+        return missing == null ? wait.complaints : wait.troubles;
     }
 
     private final class StartupWait {
         private final List<String> names;
         private final boolean whole;
-        private final long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        
         private long changed = System.nanoTime();
-        private List<String> missing = List.of("no monitor answers");
+        private List<String> complaints = List.of();
         private List<String> troubles = List.of();
 
         StartupWait(List<DaemonProcess> chosen) {
@@ -127,24 +112,20 @@ record ClusterStartupWaiter(ClusterDirectory clusterDir, List<DaemonProcess> dae
             whole = chosen.size() == daemons.size();
         }
 
-        /** Returns a tenth of the time so far, because frequent queries delay a start that is slow already. */
-        long pauseMillis() {
-            return Math.clamp(
-                    TIMEOUT.minusNanos(deadline - System.nanoTime()).toMillis() / 10, PAUSE_MILLIS, 10 * PAUSE_MILLIS);
-        }
 
-        boolean hasTime() {
-            return System.nanoTime() - deadline < 0;
-        }
 
-        boolean isOver(ClusterStartupStatus state) {
-            missing = state.awaited(names);
+        /** Returns null if the wait is over. Otherwise names the daemons that have yet to join, if any. */
+        @Nullable String missing(Rados rados) {
+            ClusterStartupStatus state = new ClusterStartupStatus(ClusterCommand.of("status").ask(rados), ClusterCommand.of("osd dump").ask(rados));
+            List<String> missing = state.awaited(names);
             List<String> now = state.troubles();
             if (!missing.isEmpty() || state.isSettling() || !now.equals(troubles)) {
                 changed = System.nanoTime();
             }
             troubles = now;
-            return missing.isEmpty() && (!whole || now.isEmpty() || System.nanoTime() - changed > STEADY.toNanos());
+            complaints = state.complaints();
+            boolean isSteady = !whole || now.isEmpty() || System.nanoTime() - changed > STEADY.toNanos();
+            return missing.isEmpty() && isSteady ? null : String.join(", ", missing);
         }
     }
 
@@ -178,7 +159,7 @@ record ClusterStartupWaiter(ClusterDirectory clusterDir, List<DaemonProcess> dae
     private static void requireRunning(List<DaemonProcess> wanted) {
         for (DaemonProcess daemon : wanted) {
             if (daemon.running().isEmpty()) {
-                throw new VstartException("vstart: " + daemon.name() + " ended: " + daemon.lastLogLines());
+                throw new CommandFailed("vstart: " + daemon.name() + " ended: " + daemon.lastLogLines());
             }
         }
     }

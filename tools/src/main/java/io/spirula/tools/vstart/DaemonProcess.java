@@ -6,7 +6,9 @@ import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.control.DeploymentMetadata;
 import io.spirula.common.env.ClasspathResources;
+import io.spirula.common.env.Futures;
 import io.spirula.common.types.EntityName;
+import io.spirula.tools.CommandFailed;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
@@ -21,7 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -124,7 +125,7 @@ record DaemonProcess(ClusterDirectory clusterDir, String name, Path bin) {
         Process process = builder.start();
         try (BufferedReader output = process.inputReader()) {
             if (output.readLine() == null) {
-                throw new VstartException("vstart: cannot start " + name + ": " + lastLogLines());
+                throw new CommandFailed("vstart: cannot start " + name + ": " + lastLogLines());
             }
         }
     }
@@ -186,20 +187,13 @@ record DaemonProcess(ClusterDirectory clusterDir, String name, Path bin) {
     private void stop() {
         running().ifPresent(process -> {
             process.destroy();
-            if (!endsWithin(process, STOP_TIMEOUT)) {
+            if (!Futures.completesWithin(process.onExit(), STOP_TIMEOUT)) {
                 process.destroyForcibly();
-                if (!endsWithin(process, Duration.ofSeconds(10))) {
-                    throw new VstartException("process " + process.pid() + " does not end, not even when killed");
+                if (!Futures.completesWithin(process.onExit(), Duration.ofSeconds(10))) {
+                    throw new CommandFailed("process " + process.pid() + " does not end, not even when killed");
                 }
             }
         });
-    }
-
-    private static boolean endsWithin(ProcessHandle process, Duration time) {
-        return process.onExit()
-                .thenApply(ended -> true)
-                .completeOnTimeout(false, time.toMillis(), TimeUnit.MILLISECONDS)
-                .join();
     }
 
     /** Returns the last lines of the daemon's output or log, which usually contain the reason why it ended. */

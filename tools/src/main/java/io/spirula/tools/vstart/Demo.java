@@ -9,6 +9,7 @@ import io.spirula.host.plan.ClusterCommand;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
+import io.spirula.tools.CommandFailed;
 import io.spirula.tools.s3.S3User;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -37,11 +38,11 @@ record Demo(ClusterDirectory clusterDir, Path bin, PrintStream out) {
     /**
      * Runs the demonstration. If it fails or the process gets a signal, the daemons that it has started are stopped.
      *
-     * @throws VstartException if a step fails
+     * @throws CommandFailed if a step fails
      */
     void run(Path file) throws IOException, InterruptedException {
         if (!Files.isRegularFile(file) || Files.size(file) > FILE_MIB_MAX << 20) {
-            throw new VstartException("vstart: " + file + " is not a file of at most " + FILE_MIB_MAX + " MiB");
+            throw new CommandFailed("vstart: " + file + " is not a file of at most " + FILE_MIB_MAX + " MiB");
         }
         Instant began = Instant.now();
         Runnable progress = () -> out.printf(
@@ -53,7 +54,7 @@ record Demo(ClusterDirectory clusterDir, Path bin, PrintStream out) {
             var _ = timer.scheduleAtFixedRate(progress, PROGRESS_SECONDS, PROGRESS_SECONDS, TimeUnit.SECONDS);
             try {
                 demonstrate(cluster, file);
-            } catch (VstartException | RadosException | S3ClientException | UncheckedIOException | IOException e) {
+            } catch (CommandFailed | RadosException | S3ClientException | UncheckedIOException | IOException e) {
                 throw cluster.explain(e);
             }
             cluster.keepRunning();
@@ -69,7 +70,7 @@ record Demo(ClusterDirectory clusterDir, Path bin, PrintStream out) {
             store(rados, file);
         }
         if (!ClusterStartupWaiter.awaitListener(consolePort(), Duration.ofMinutes(1), () -> {})) {
-            throw new VstartException("vstart: the console does not listen on port " + consolePort());
+            throw new CommandFailed("vstart: the console does not listen on port " + consolePort());
         }
         clusterDir.writePrivately(clusterDir.environment(), environment());
         List<String> complaints = probe.await(server);
@@ -101,7 +102,7 @@ record Demo(ClusterDirectory clusterDir, Path bin, PrintStream out) {
 
     private void compare(String action, Bytes stored, Bytes read) {
         if (!read.equals(stored)) {
-            throw new VstartException("vstart: " + action + " '" + FILES + "', but read other bytes back");
+            throw new CommandFailed("vstart: " + action + " '" + FILES + "', but read other bytes back");
         }
         out.println(action + " '" + FILES + "' and read the same " + read.size() + " bytes back");
     }

@@ -3,6 +3,7 @@ package io.spirula.tools.vstart;
 import static io.spirula.common.format.ShellWords.quoted;
 
 import io.spirula.host.ServerOptions;
+import io.spirula.tools.CommandFailed;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -61,12 +62,12 @@ final class DemoCluster implements AutoCloseable {
     /** Stops a server that still runs an older build, and picks new ports if other programs have taken the old ones. */
     private void prepareReuse(DaemonProcess server) throws IOException {
         if (clusterDir.wasMoved()) {
-            throw new VstartException(
+            throw new CommandFailed(
                     "vstart: " + clusterDir.conf() + " names another directory: move the cluster back there,"
                             + " or remove this copy to get a new one");
         }
         if (!clusterDir.daemons().contains(ClusterSpec.SERVER)) {
-            throw new VstartException("vstart: this cluster has separate daemons: keep using it with "
+            throw new CommandFailed("vstart: this cluster has separate daemons: keep using it with "
                     + quoted(bin + "/vstart") + " restart --dir "
                     + quoted(clusterDir.root().toString())
                     + ", or delete it with 'destroy' in place of 'restart' to get a new one");
@@ -87,7 +88,7 @@ final class DemoCluster implements AutoCloseable {
         long availableMiB =
                 Files.getFileStore(Files.createDirectories(clusterDir.root())).getUsableSpace() >> 20;
         if (availableMiB < neededMiB) {
-            throw new VstartException("vstart: the disk of " + clusterDir.root() + " is too full (" + availableMiB
+            throw new CommandFailed("vstart: the disk of " + clusterDir.root() + " is too full (" + availableMiB
                     + " MiB available): free 2 GiB and try again");
         }
     }
@@ -95,13 +96,13 @@ final class DemoCluster implements AutoCloseable {
     /**
      * Converts a failure of the demo to an exception with a one-line message for the user.
      *
-     * @throws VstartException if the disk is full, which is then the likely cause
+     * @throws CommandFailed if the disk is full, which is then the likely cause
      */
-    synchronized VstartException explain(Exception failure) throws IOException {
+    synchronized CommandFailed explain(Exception failure) throws IOException {
         requireSpace(RUNNING_CLUSTER_MIB);
-        String line = (failure instanceof VstartException ? failure.getMessage() : "vstart: " + failure) + "";
+        String line = (failure instanceof CommandFailed ? failure.getMessage() : "vstart: " + failure) + "";
         String logs = started.isEmpty() ? "" : " (logs: " + clusterDir.root().resolve("log") + ")";
-        return new VstartException(line.replace("\n", "; ") + logs);
+        return new CommandFailed(line.replace("\n", "; ") + logs);
     }
 
     /** Keeps the daemons running after this process has ended. */

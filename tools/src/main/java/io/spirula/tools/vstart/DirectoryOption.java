@@ -1,5 +1,6 @@
 package io.spirula.tools.vstart;
 
+import io.spirula.tools.CommandFailed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -17,12 +18,12 @@ final class DirectoryOption {
     /**
      * Returns the directory of a cluster that exists.
      *
-     * @throws VstartException if there is no cluster
+     * @throws CommandFailed if there is no cluster
      */
     ClusterDirectory existing(Map<String, String> environment) throws IOException {
         ClusterDirectory clusterDir = resolve(environment);
         if (!clusterDir.exists()) {
-            throw new VstartException("vstart: no cluster in " + clusterDir.root());
+            throw new CommandFailed("vstart: no cluster in " + clusterDir.root());
         }
         return clusterDir;
     }
@@ -30,7 +31,7 @@ final class DirectoryOption {
     /**
      * Returns the directory of a cluster that need not exist yet.
      *
-     * @throws VstartException if the option is absent and {@code CEPH_CONF} may belong to another cluster
+     * @throws CommandFailed if the option is absent and {@code CEPH_CONF} may belong to another cluster
      */
     ClusterDirectory resolve(Map<String, String> environment) throws IOException {
         if (dir != null) {
@@ -38,12 +39,12 @@ final class DirectoryOption {
         }
         String conf = environment.getOrDefault("CEPH_CONF", "");
         if (conf.isEmpty()) {
-            throw new VstartException("vstart: name the cluster's directory with --dir, or set CEPH_CONF");
+            throw new CommandFailed("vstart: name the cluster's directory with --dir, or set CEPH_CONF");
         }
         ClusterDirectory clusterDir = at(Path.of(conf).resolveSibling("."));
         if (!Path.of(conf).endsWith("ceph.conf")
                 || !(clusterDir.exists() ? clusterDir.isOwn() : isVacant(clusterDir))) {
-            throw new VstartException(
+            throw new CommandFailed(
                     "vstart: CEPH_CONF (" + conf + ") names no cluster of vstart: name a directory with --dir");
         }
         return clusterDir;
@@ -75,7 +76,7 @@ final class DirectoryOption {
             return realDirectory(real.resolveSibling(Files.readSymbolicLink(real)));
         }
         if (Files.exists(real, LinkOption.NOFOLLOW_LINKS)) {
-            throw new VstartException("vstart: " + path + " is not a directory");
+            throw new CommandFailed("vstart: " + path + " is not a directory");
         }
         return real;
     }

@@ -1,5 +1,7 @@
 package io.spirula.tools.vstart;
 
+import io.spirula.host.HostNetwork;
+import io.spirula.tools.CommandFailed;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -31,7 +33,7 @@ public final class FreePorts implements AutoCloseable {
                 return first;
             }
         }
-        throw new VstartException(
+        throw new CommandFailed(
                 "vstart: no " + count + " free ports in a row from " + lowest + " on: stop other clusters");
     }
 
@@ -58,21 +60,17 @@ public final class FreePorts implements AutoCloseable {
     /**
      * Checks that a daemon can listen on a port.
      *
-     * @throws VstartException if the port is in use or privileged
+     * @throws CommandFailed if the port is in use or privileged
      */
     static void requireFree(int port, String option) {
         if (!isFree(port)) {
-            throw new VstartException(
+            throw new CommandFailed(
                     "vstart: port " + port + " is in use or privileged: name another one with " + option);
         }
     }
 
     static boolean isFree(int port) {
-        try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return probe.isBound();
-        } catch (IOException e) {
-            return false;
-        }
+        return HostNetwork.whyTaken(InetAddress.getLoopbackAddress(), port).isEmpty();
     }
 
     @Override

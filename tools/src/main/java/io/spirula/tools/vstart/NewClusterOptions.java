@@ -1,5 +1,8 @@
 package io.spirula.tools.vstart;
 
+import static io.spirula.tools.CommandFailed.inRange;
+
+import io.spirula.tools.CommandFailed;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.IntUnaryOperator;
@@ -58,28 +61,22 @@ final class NewClusterOptions {
      * Returns the parameters of the new cluster.
      *
      * @param freePorts returns the first of a number of consecutive free ports
-     * @throws VstartException if a value is out of range
+     * @throws CommandFailed if a value is out of range
      */
     ClusterSpec plan(IntUnaryOperator freePorts) {
-        int monitors = mons == null ? 1 : inRange(mons, "--mons", 1, MOST_DAEMONS);
+        int monitors = mons == null ? 1 : inRange("vstart: --mons", mons, 1, MOST_DAEMONS);
         return new ClusterSpec(
                 monitors,
-                osds == null ? 3 : inRange(osds, "--osds", 0, 1000),
-                mds == null ? 0 : inRange(mds, "--mds", 0, MOST_DAEMONS),
+                osds == null ? 3 : inRange("vstart: --osds", osds, 0, 1000),
+                mds == null ? 0 : inRange("vstart: --mds", mds, 0, MOST_DAEMONS),
                 oneOf(auth, "--auth", List.of("cephx", "none")),
                 oneOf(mode, "--ms-mode", "none".equals(auth) ? List.of("crc") : List.of("secure", "crc"))
                         .equals("secure"),
-                port == null ? freePorts.applyAsInt(monitors) : inRange(port, "--port", 1, LAST_PORT - monitors),
+                port == null
+                        ? freePorts.applyAsInt(monitors)
+                        : inRange("vstart: --port", port, 1, LAST_PORT - monitors),
                 oneOf(objectStore, "--objectstore", List.of("rocks", "memory")),
-                rgw == null ? 0 : inRange(rgw, "--rgw", 1, LAST_PORT));
-    }
-
-    private static int inRange(int value, String option, int least, int most) {
-        if (value < least || value > most) {
-            throw new VstartException(
-                    "vstart: " + option + " is a number from " + least + " to " + most + ", not " + value);
-        }
-        return value;
+                rgw == null ? 0 : inRange("vstart: --rgw", rgw, 1, LAST_PORT));
     }
 
     /**
@@ -88,7 +85,7 @@ final class NewClusterOptions {
      */
     private static String oneOf(@Nullable String value, String option, List<String> choices) {
         if (value != null && !choices.contains(value)) {
-            throw new VstartException("vstart: " + option + " is " + String.join(" or ", choices) + ", not " + value);
+            throw new CommandFailed("vstart: " + option + " is " + String.join(" or ", choices) + ", not " + value);
         }
         return value == null ? choices.getFirst() : value;
     }

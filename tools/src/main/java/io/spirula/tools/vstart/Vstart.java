@@ -7,6 +7,7 @@ import io.spirula.common.daemon.SecretOutput;
 import io.spirula.common.types.Errno;
 import io.spirula.rgw.daemon.RootKey;
 import io.spirula.tools.BinaryFiles;
+import io.spirula.tools.CommandFailed;
 import io.spirula.tools.cli.PicocliProgram;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -68,7 +69,7 @@ public final class Vstart {
     private static int report(Exception failure, PrintStream err) throws Exception {
         err.println(
                 switch (failure) {
-                    case VstartException _, ConfigException _ -> failure.getMessage();
+                    case CommandFailed _, ConfigException _ -> failure.getMessage();
                     case IOException e -> "vstart: " + e.getMessage() + reason(e);
                     case InterruptedException _ -> "vstart: interrupted; the daemons that were started continue to run";
                     default -> throw failure;
@@ -96,12 +97,12 @@ public final class Vstart {
         try (FreePorts ports = new FreePorts()) {
             if (!clusterDir.exists()) {
                 if (!daemons.names.isEmpty()) {
-                    throw new VstartException(
+                    throw new CommandFailed(
                             "vstart: no cluster in " + clusterDir.root() + " yet: start the whole cluster first");
                 }
                 new ClusterCreator(clusterDir, options.plan(ports::reserve)).make();
             } else if (!options.isEmpty()) {
-                throw new VstartException("vstart: " + clusterDir.root()
+                throw new CommandFailed("vstart: " + clusterDir.root()
                         + " already contains a cluster, whose size and options cannot be changed: use only --dir");
             }
             launch(clusterDir, daemons, began);
@@ -179,7 +180,7 @@ public final class Vstart {
         List<String> known = clusterDir.daemons();
         for (String name : daemons.names) {
             if (!known.contains(name)) {
-                throw new VstartException("vstart: no daemon " + name + " here; there are " + String.join(" ", known));
+                throw new CommandFailed("vstart: no daemon " + name + " here; there are " + String.join(" ", known));
             }
         }
         return processes(clusterDir, daemons.names.isEmpty() ? known : daemons.names);

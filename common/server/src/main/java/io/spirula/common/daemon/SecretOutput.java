@@ -10,13 +10,18 @@ public final class SecretOutput {
 
     /** Returns a secret if the standard output is a terminal, and otherwise names the command that shows it. */
     public static String orCommand(String secret, String command) {
-        return isTerminal() ? secret : "(hidden, because this is no terminal) " + command;
+        return isTerminal(1) ? secret : "(hidden, because this is no terminal) " + command;
     }
 
-    /** {@link System#console} also needs a terminal as the input, which a script's background job lacks. */
-    private static boolean isTerminal() {
+    /**
+     * Returns whether a file descriptor is a terminal. {@link System#console} also needs a terminal as the input, which
+     * a script's background job lacks.
+     */
+    public static boolean isTerminal(int descriptor) {
         try {
-            return Files.readSymbolicLink(Path.of("/proc/self/fd/1")).toString().matches("/dev/(pts/\\d+|tty\\w*)");
+            return Files.readSymbolicLink(Path.of("/proc/self/fd/" + descriptor))
+                    .toString()
+                    .matches("/dev/(pts/\\d+|tty\\w*)");
         } catch (IOException e) {
             return false;
         }

@@ -1,5 +1,6 @@
 package io.spirula.tools.ceph;
 
+import io.spirula.common.command.CommandSpec;
 import io.spirula.host.plan.ClusterCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -41,7 +42,7 @@ public record TypedCommand(String json, boolean forManager, boolean changes) {
         }
         return new TypedCommand(
                 ClusterCommand.json(found.arguments()),
-                found.signature().has(CommandSignature.MGR),
+                found.signature().has(CommandSpec.MGR),
                 found.signature().permission().contains("w"));
     }
 }

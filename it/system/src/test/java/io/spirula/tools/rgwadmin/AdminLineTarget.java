@@ -14,7 +14,7 @@ public final class AdminLineTarget {
                     try {
                         RadosgwAdmin.COMMANDS.parse(words);
                         return true;
-                    } catch (AdminCommandFailed | AdminException refusal) {
+                    } catch (AdminException refusal) {
                         return false;
                     }
                 });

@@ -1,6 +1,7 @@
 package io.spirula.tools.packaging;
 
 import io.spirula.common.admin.http.ServerCertificate;
+import io.spirula.common.env.Futures;
 import io.spirula.common.store.DirectoryTreeDeleter;
 import io.spirula.tools.vstart.FreePorts;
 import java.io.BufferedReader;
@@ -12,6 +13,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -260,10 +262,7 @@ final class AotCacheTrainer {
         var log = ProcessBuilder.Redirect.appendTo(work.resolve(LOG).toFile());
         Process process = prepare(step, recording).redirectOutput(log).start();
         process.getOutputStream().close();
-        process.onExit()
-                .completeOnTimeout(process, STEP_SECONDS, TimeUnit.SECONDS)
-                .join();
-        if (process.isAlive()) {
+        if (!Futures.completesWithin(process.onExit(), Duration.ofSeconds(STEP_SECONDS))) {
             process.destroyForcibly();
             throw new IOException("'" + name + "' has not ended within " + STEP_SECONDS + " s");
         }
