@@ -1,34 +1,31 @@
 package io.spirula.tools.vstart;
 
-import org.jspecify.annotations.Nullable;
-import io.spirula.host.HostNetwork;
-import io.spirula.common.types.EntityAddr;
-import java.net.InetSocketAddress;
-import java.util.function.BooleanSupplier;
 import static io.spirula.tools.vstart.ClusterHealthChecker.PAUSE_MILLIS;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
+import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityName;
+import io.spirula.host.HostNetwork;
 import io.spirula.host.plan.ClusterCommand;
 import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
 import io.spirula.tools.CommandFailed;
-import java.io.IOException;
 import java.net.InetAddress;
-import java.net.Socket;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Waits until the started daemons have joined the cluster and the cluster is healthy. */
 record ClusterStartupWaiter(ClusterDirectory clusterDir, List<DaemonProcess> daemons) {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     /** The time without changes after which the cluster's remaining problems are considered permanent. */
     private static final Duration STEADY = Duration.ofSeconds(10);
-
-    
 
     /**
      * Waits until the given daemons have joined the cluster. If they are all of the cluster's daemons, also waits until
@@ -66,7 +63,8 @@ record ClusterStartupWaiter(ClusterDirectory clusterDir, List<DaemonProcess> dae
         return awaitState(() -> HostNetwork.answers(address), timeout, check);
     }
 
-    private static boolean awaitState(BooleanSupplier isReached, Duration timeout, Runnable check) throws InterruptedException {
+    private static boolean awaitState(BooleanSupplier isReached, Duration timeout, Runnable check)
+            throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (System.nanoTime() - deadline < 0) {
             check.run();
@@ -79,19 +77,24 @@ record ClusterStartupWaiter(ClusterDirectory clusterDir, List<DaemonProcess> dae
     }
 
     private List<String> awaitCluster(List<DaemonProcess> chosen) throws InterruptedException {
-        List<DaemonProcess> monitors = daemons.stream().filter(ClusterStartupWaiter::isMonitor).toList();
+        List<DaemonProcess> monitors =
+                daemons.stream().filter(ClusterStartupWaiter::isMonitor).toList();
         long running = monitors.stream().filter(d -> d.running().isPresent()).count();
         if (chosen.size() < daemons.size() && 2 * running <= monitors.size()) {
             // A monitor may still end, for example because its store is gone.
-            awaitState(() -> chosen.stream().filter(monitors::contains).allMatch(DaemonProcess::hasStarted), TIMEOUT, () -> requireRunning(chosen));
+            awaitState(
+                    () -> chosen.stream().filter(monitors::contains).allMatch(DaemonProcess::hasStarted),
+                    TIMEOUT,
+                    () -> requireRunning(chosen));
             return List.of(running + " of " + monitors.size()
                     + " monitors run: no quorum, unless the others were taken out of the monitor map");
         }
         StartupWait wait = new StartupWait(chosen);
-        String missing = ClusterHealthChecker.poll(() -> connect(Duration.ofSeconds(2)), TIMEOUT, () -> requireRunning(chosen), wait::missing);
+        String missing = ClusterHealthChecker.poll(
+                () -> connect(Duration.ofSeconds(2)), TIMEOUT, () -> requireRunning(chosen), wait::missing);
         if (missing != null && !missing.isEmpty()) {
-            throw new CommandFailed("vstart: not started within " + TIMEOUT.toSeconds() + " s: " + missing
-                            + "\nlogs: " + clusterDir.root().resolve("log"));
+            throw new CommandFailed("vstart: not started within " + TIMEOUT.toSeconds() + " s: " + missing + "\nlogs: "
+                    + clusterDir.root().resolve("log"));
         }
         return missing == null ? wait.complaints : wait.troubles;
     }
@@ -99,7 +102,7 @@ record ClusterStartupWaiter(ClusterDirectory clusterDir, List<DaemonProcess> dae
     private final class StartupWait {
         private final List<String> names;
         private final boolean whole;
-        
+
         private long changed = System.nanoTime();
         private List<String> complaints = List.of();
         private List<String> troubles = List.of();
@@ -112,11 +115,12 @@ record ClusterStartupWaiter(ClusterDirectory clusterDir, List<DaemonProcess> dae
             whole = chosen.size() == daemons.size();
         }
 
-
-
         /** Returns null if the wait is over. Otherwise names the daemons that have yet to join, if any. */
-        @Nullable String missing(Rados rados) {
-            ClusterStartupStatus state = new ClusterStartupStatus(ClusterCommand.of("status").ask(rados), ClusterCommand.of("osd dump").ask(rados));
+        @Nullable
+        String missing(Rados rados) {
+            ClusterStartupStatus state = new ClusterStartupStatus(
+                    ClusterCommand.of("status").ask(rados),
+                    ClusterCommand.of("osd dump").ask(rados));
             List<String> missing = state.awaited(names);
             List<String> now = state.troubles();
             if (!missing.isEmpty() || state.isSettling() || !now.equals(troubles)) {
