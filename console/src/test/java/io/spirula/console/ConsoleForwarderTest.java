@@ -1,5 +1,7 @@
 package io.spirula.console;
 
+import io.spirula.common.stream.ByteAccumulator;
+import io.spirula.common.stream.ByteSource;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,7 +12,7 @@ import io.spirula.common.admin.http.ServerCertificate;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.ManualReactor;
-import io.spirula.common.http.client.PinnedTrustManager;
+import io.spirula.common.http.client.ClientTls;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.console.forward.ActiveConsole;
 import io.spirula.console.forward.ConsoleForwarder;
@@ -57,16 +59,11 @@ class ConsoleForwarderTest {
 
         @Override
         public HttpServerResponse handle(HttpServerRequest request) {
-            InputStream upload = request.stream();
-            if (upload != null) {
-                try {
-                    return new HttpServerResponse(
-                            200, Map.of(), new byte[0], new ByteArrayInputStream(upload.readAllBytes()));
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            }
-            String text = String.join(
+            ByteSource upload = request.stream();
+if (upload != null) {
+return new HttpServerResponse(200, Map.of(), new byte[0], ByteSource.of(ByteAccumulator.all(upload, size -> {}).join()));
+}
+String text = String.join(
                     " ",
                     request.client(),
                     request.header("Host"),
@@ -108,7 +105,7 @@ class ConsoleForwarderTest {
         ConsoleForwarder.forward(address, new ActiveConsole(url(target, "/"), secret, certificate), clock);
         client = HttpClient.newBuilder()
                 .localAddress(InetAddress.getByName("127.0.0.9"))
-                .sslContext(PinnedTrustManager.context(certificate.leaf()))
+                .sslContext(ClientTls.pinned(certificate.leaf()))
                 .build();
     }
 
@@ -160,7 +157,7 @@ class ConsoleForwarderTest {
     @Test
     void nothingIsSentToAServerWithAnotherCertificate() throws Exception {
         forward(manager.address(), SECRET, certificate(), CLOCK);
-        assertThat(get()).startsWith("502").contains("another certificate");
+        assertThat(get()).startsWith("502").contains("certificate with unknown fingerprint");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.spirula.console;
 
+import io.spirula.common.http.message.Headers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.admin.http.HttpServerRequest;
@@ -13,7 +14,7 @@ class ConsoleSiteTest {
     private static HttpServerResponse get(String path, String knownTag) {
         return new ConsoleSite(ConsoleSite.Server.GATEWAY, () -> false)
                 .handle(new HttpServerRequest(
-                        "GET", path, "", Map.of("If-None-Match", List.of(knownTag)), new byte[0], ""));
+                        "GET", path, "", new Headers().add("If-None-Match", knownTag), new byte[0], ""));
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.spirula.console;
 
+import io.spirula.common.http.message.Headers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.admin.http.BlockingHttpPort;
@@ -72,7 +73,7 @@ class OidcLoginTest implements OidcLogin.Sessions, Clock {
                 "GET",
                 OidcLogin.PATH + path,
                 query,
-                Map.of("Host", List.of("inner"), "Cookie", List.of(cookie)),
+                new Headers().add("Host", "inner").add("Cookie", cookie),
                 new byte[0],
                 "192.0.2.1");
     }

@@ -1,5 +1,6 @@
 package io.spirula.console;
 
+import io.spirula.common.http.message.Headers;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,7 +31,7 @@ class TlsRedirectTest {
     void onlyLoopbackAndProxiesAreServedWithoutTls(
             String client, boolean secure, String method, String host, String header, int status, String answer) {
         String[] field = header.split(": ");
-        Map<String, List<String>> headers = Map.of("Host", List.of(host), field[0], List.of(field[1]));
+        Headers headers = new Headers().add("Host", host).add(field[0], field[1]);
 
         HttpServerResponse response = console.handle(
                 new HttpServerRequest(method, "/a%20b", "c", headers, new byte[0], client, secure, null));

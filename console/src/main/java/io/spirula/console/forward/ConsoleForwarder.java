@@ -4,21 +4,20 @@ import io.spirula.common.admin.http.ApiError;
 import io.spirula.common.admin.http.BlockingHttpPort;
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.admin.http.HttpServerResponse;
+import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.http.client.ClientTls;
 import io.spirula.common.http.client.HttpCall;
 import io.spirula.common.http.client.HttpClient;
 import io.spirula.common.http.client.HttpReply;
-import io.spirula.common.http.client.PinnedTrustManager;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.console.TlsRedirect;
 import io.spirula.console.s3.ProxyRoute;
-import io.spirula.console.s3.StreamedExchange;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.time.Duration;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -43,7 +42,9 @@ public final class ConsoleForwarder implements BlockingHttpPort.Handler {
             "upgrade");
 
     /** A response up to this size is read at once, so that a slow client holds none of the port's request slots. */
-    private static final long BUFFERED_BYTES_MAX = 1 << 20;
+    private static final int BUFFERED_BYTES_MAX = 1 << 20;
+
+    private static final Duration SILENCE = Duration.ofMinutes(1);
 
     /** A port belongs to the whole process, whose own manager may become active, so this table does, too. */
     private static final Map<InetSocketAddress, ConsoleForwarder> OPEN = new HashMap<>();
@@ -58,7 +59,7 @@ public final class ConsoleForwarder implements BlockingHttpPort.Handler {
             throws IOException {
         this.target = target;
         this.clock = clock;
-        pinned = ClientTls.of(PinnedTrustManager.context(target.certificate().leaf()));
+        pinned = ClientTls.of(ClientTls.pinned(target.certificate().leaf()));
         boolean needsTls = target.url().getScheme().equals("https");
         port = BlockingHttpPort.listenWithOptionalTls(address, tls, needsTls ? TlsRedirect.always(this) : this);
     }
@@ -103,7 +104,7 @@ public final class ConsoleForwarder implements BlockingHttpPort.Handler {
             throw new ApiError(503, "unavailable", "the console is moving to another server; try again");
         }
         try {
-            return response(request, StreamedExchange.send(client, forwarded(request), request.body(), request));
+            return response(request, HttpClient.await(client.open(forwarded(request))));
         } catch (IllegalArgumentException e) {
             throw ApiError.badRequest("the method or a header is not valid");
         } catch (IOException e) {
@@ -116,10 +117,16 @@ public final class ConsoleForwarder implements BlockingHttpPort.Handler {
         HttpCall forwarded = new HttpCall(
                         request.method(),
                         URI.create("https://" + target.url().getRawAuthority() + request.rawPath() + query))
-                .tls(pinned);
-        request.headers().forEach((name, values) -> {
-            if (isPassed(name)) {
-                values.forEach(value -> forwarded.header(name, value));
+                .tls(pinned)
+                .silence(SILENCE)
+                .body(Bytes.wrap(request.body()));
+        ByteSource upload = request.stream();
+        if (upload != null) {
+            forwarded.body(upload, request.streamBytes());
+        }
+        request.headers().forEach((name, value) -> {
+            if (!NOT_PASSED.contains(name)) {
+                forwarded.header(name, value);
             }
         });
         if (!request.secure()) {
@@ -129,27 +136,23 @@ public final class ConsoleForwarder implements BlockingHttpPort.Handler {
                 ForwardedRequests.HEADER, ForwardedRequests.header(request, target.secret(), clock.now()));
     }
 
-    private static HttpServerResponse response(HttpServerRequest request, HttpReply<InputStream> answer)
+    private static HttpServerResponse response(HttpServerRequest request, HttpReply<ByteSource> answer)
             throws IOException {
         Map<String, String> headers = new TreeMap<>();
         answer.headers().forEach((name, value) -> {
-            if (isPassed(name)) {
+            if (!NOT_PASSED.contains(name)) {
                 headers.putIfAbsent(name, value);
             }
         });
         long length = Long.parseLong(answer.headers().get("content-length", "-1"));
         if (length >= 0 && length <= BUFFERED_BYTES_MAX && !request.method().equals("HEAD")) {
-            try (InputStream body = answer.body()) {
-                return new HttpServerResponse(answer.status(), headers, body.readAllBytes());
-            }
+            Bytes body = HttpClient.await(HttpClient.collect(answer, BUFFERED_BYTES_MAX, SILENCE))
+                    .body();
+            return new HttpServerResponse(answer.status(), headers, body.toArray());
         }
         if (length >= 0) {
             headers.put("content-length", Long.toString(length));
         }
         return new HttpServerResponse(answer.status(), headers, new byte[0], answer.body());
-    }
-
-    private static boolean isPassed(String header) {
-        return !NOT_PASSED.contains(header.toLowerCase(Locale.ROOT));
     }
 }

@@ -7,12 +7,10 @@ import io.spirula.common.admin.http.HttpServerResponse;
 import io.spirula.common.aws.Hmac;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
+import io.spirula.common.http.message.Headers;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -66,9 +64,12 @@ public record ForwardedRequests(BlockingHttpPort.Handler api, Supplier<@Nullable
         if (Math.abs(clock.now().getEpochSecond() - Long.parseLong(claim[0])) > SKEW_MAX.toSeconds()) {
             throw new ApiError(403, "forbidden", "the clocks of the servers differ by more than five minutes");
         }
-        Map<String, List<String>> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        headers.putAll(request.headers());
-        headers.put("Host", List.of(claim).subList(2, claim.length));
+        Headers headers = new Headers();
+        request.headers().forEach(headers::add);
+        headers.remove("Host");
+        if (claim.length > 2) {
+            headers.add("Host", claim[2]);
+        }
         return new HttpServerRequest(
                 request.method(),
                 request.rawPath(),

@@ -6,14 +6,11 @@ import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.aws.AwsRequestSigner;
 import io.spirula.common.aws.Hmac;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.http.client.HttpCall;
 import io.spirula.common.s3.S3Transport;
 import io.spirula.common.stream.ByteSource;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
@@ -58,12 +55,11 @@ record GatewayRequest(
         boolean listsBuckets =
                 bucket.isEmpty() && key.isEmpty() && request.method().equals("GET");
         Map<String, String> headers = new TreeMap<>();
-        request.headers().forEach((written, values) -> {
-            String name = written.toLowerCase(Locale.ROOT);
+        for (String name : request.headers().names()) {
             if (PASSED.matcher(name).matches()) {
-                headers.put(name, String.join(",", values));
+                headers.put(name, String.join(",", request.headers().all(name)));
             }
-        });
+        }
         for (String name : ProxyResponses.STORED_HEADERS) {
             String value = request.header(ProxyResponses.STORED_PREFIX + name);
             if (value != null) {
@@ -139,10 +135,9 @@ record GatewayRequest(
         String query = encodedParameters();
         String target = isForm || query.isEmpty() ? path : path + "?" + query;
         var call = new S3Transport.Call(method, target, headers, timeout).streamed();
-        InputStream stream = original.stream();
+        ByteSource stream = original.stream();
         if (stream != null) {
-            long length = StreamedExchange.length(original);
-            return call.with(HttpCall.sourceOf(stream, length), length);
+            return call.with(stream, original.streamBytes());
         }
         byte[] body = isForm ? query.getBytes(StandardCharsets.UTF_8) : original.body();
         Map<String, String> hashed = new TreeMap<>(headers);

@@ -4,10 +4,12 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.spirula.common.admin.http.HttpServerResponse;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.client.HttpClient;
 import io.spirula.common.http.client.HttpReply;
 import io.spirula.common.json.Jackson;
+import io.spirula.common.stream.ByteSource;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -36,7 +38,7 @@ final class ProxyResponses {
     private ProxyResponses() {}
 
     /** Returns a response that streams the gateway's. */
-    static HttpServerResponse streamed(GatewayRequest request, HttpReply<InputStream> response) {
+    static HttpServerResponse streamed(GatewayRequest request, HttpReply<ByteSource> response) {
         Map<String, String> headers = new TreeMap<>();
         response.headers().forEach((name, value) -> {
             if (PASSED.matcher(name).matches()) {
@@ -61,13 +63,15 @@ final class ProxyResponses {
     }
 
     /** Returns a document of the Admin Ops API without its secret keys. */
-    static HttpServerResponse withoutSecrets(HttpReply<InputStream> response) throws IOException {
-        try (InputStream body = response.body()) {
-            JsonNode document = Jackson.mapper().readTree(body.readNBytes(USER_DOCUMENT_BYTES_MAX));
+    static HttpServerResponse withoutSecrets(HttpReply<ByteSource> response) throws IOException {
+        Bytes body = HttpClient.await(HttpClient.collect(response, USER_DOCUMENT_BYTES_MAX, S3Proxy.TIMEOUT))
+                .body();
+        try {
+            JsonNode document = Jackson.mapper().readTree(body.toArray());
             document.findParents("secret_key").forEach(key -> ((ObjectNode) key).remove("secret_key"));
             return HttpServerResponse.of(response.status(), "application/json", document.toString());
         } catch (JsonProcessingException e) {
-            throw new IOException("its answer with status " + response.status() + " is not JSON of up to 1 MiB", e);
+            throw new IOException("its answer with status " + response.status() + " is not JSON", e);
         }
     }
 

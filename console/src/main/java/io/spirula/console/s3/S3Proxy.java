@@ -1,7 +1,6 @@
 package io.spirula.console.s3;
 
 import io.spirula.common.admin.http.ApiError;
-import io.spirula.common.admin.http.BodyPipe;
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.admin.http.HttpServerResponse;
 import io.spirula.common.aws.AwsRequestSigner;
@@ -16,8 +15,8 @@ import io.spirula.common.s3.HttpS3Transport;
 import io.spirula.common.s3.S3Client;
 import io.spirula.common.s3.S3ClientException;
 import io.spirula.common.s3.S3Transport;
+import io.spirula.common.stream.ByteSource;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.StringReader;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -43,7 +42,7 @@ public final class S3Proxy implements AutoCloseable {
     /** The gateway accepts any region. */
     private static final String REGION = "us-east-1";
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final int AUDITED_CHARS_MAX = 3500;
 
     private final Clock clock;
@@ -88,7 +87,7 @@ public final class S3Proxy implements AutoCloseable {
         }
         String outcome = "no answer";
         try {
-            HttpReply<InputStream> response = send(gateway, caller, forwarded, request);
+            HttpReply<ByteSource> response = send(gateway, caller, forwarded, request);
             outcome = "status " + response.status();
             return !changes && "user".equals(arguments.get("resource"))
                     ? ProxyResponses.withoutSecrets(response)
@@ -107,7 +106,7 @@ public final class S3Proxy implements AutoCloseable {
     }
 
     /** Returns when the head of the response has arrived. The browser's request {@code original} has the body. */
-    private HttpReply<InputStream> send(
+    private HttpReply<ByteSource> send(
             GatewayEndpoint gateway, ProxyCaller caller, GatewayRequest request, HttpServerRequest original) {
         Map<String, String> unsigned = new TreeMap<>(gateway.headers());
         unsigned.put("User-Agent", "spirula-console");
@@ -132,7 +131,7 @@ public final class S3Proxy implements AutoCloseable {
                         caller.credentials(), REGION, request.route().equals(ProxyRoute.IAM) ? "iam" : "s3"),
                 clock);
         S3Transport.Reply reply = Futures.await(client.exchange(request.toCall(original, TIMEOUT)));
-        return new HttpReply<>(reply.status(), reply.headers(), BodyPipe.of(reply.data(), TIMEOUT));
+        return new HttpReply<>(reply.status(), reply.headers(), reply.data());
     }
 
     private static void requireFullAccess(ProxyCaller caller, String request) {

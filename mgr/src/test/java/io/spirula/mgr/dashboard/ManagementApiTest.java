@@ -1,5 +1,6 @@
 package io.spirula.mgr.dashboard;
 
+import io.spirula.common.http.message.Headers;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -26,12 +27,12 @@ class ManagementApiTest {
         "cross-site , https://other.example  , true",
     })
     void pagesOfOtherOriginsAreRecognized(String site, String origin, boolean isForeign) {
-        Map<String, List<String>> headers = new TreeMap<>(Map.of("Host", List.of("mon.example:8443")));
+        Headers headers = new Headers().add("Host", "mon.example:8443");
         if (site != null) {
-            headers.put("Sec-Fetch-Site", List.of(site));
+            headers.add("Sec-Fetch-Site", site);
         }
         if (origin != null) {
-            headers.put("Origin", List.of(origin));
+            headers.add("Origin", origin);
         }
         HttpServerRequest request =
                 new HttpServerRequest("POST", "/api/auth/logout", "", headers, new byte[0], "192.0.2.1");
@@ -47,7 +48,7 @@ class ManagementApiTest {
     private static int parsedElements(int commas) {
         byte[] body = ("{\"a\":[" + "0,".repeat(commas) + "0]}").getBytes(StandardCharsets.UTF_8);
         var request =
-                new HttpServerRequest("POST", "/", "", Map.of("Content-Type", List.of("application/json")), body, "");
+                new HttpServerRequest("POST", "/", "", new Headers().add("Content-Type", "application/json"), body, "");
         return ManagementApi.body(
                         request,
                         new ApiRoute(

@@ -49,7 +49,7 @@ public record ConsoleSettings(
      */
     Request original(HttpServerRequest request) {
         Headers headers = new Headers();
-        request.headers().forEach((name, values) -> values.forEach(value -> headers.add(name, value)));
+        request.headers().forEach(headers::add);
         return service.proxy()
                 .original(new Request(
                         request.method(), "/", "", headers, ByteSource.EMPTY, request.client(), request.secure()));

@@ -1,6 +1,6 @@
 package io.spirula.rgw.kafka;
 
-import io.spirula.common.http.client.UnverifiedTls;
+import io.spirula.common.http.client.ClientTls;
 import java.security.KeyStore;
 import java.util.Map;
 import java.util.Set;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class UnverifiedSslEngineFactory implements SslEngineFactory {
     @Override
     public SSLEngine createClientSslEngine(String host, int port, String endpointIdentification) {
-        SSLEngine engine = UnverifiedTls.CONTEXT.createSSLEngine(host, port);
+        SSLEngine engine = ClientTls.unverified().createSSLEngine(host, port);
         engine.setUseClientMode(true);
         return engine;
     }

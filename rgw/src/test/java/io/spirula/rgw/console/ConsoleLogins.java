@@ -1,5 +1,6 @@
 package io.spirula.rgw.console;
 
+import io.spirula.common.http.message.Headers;
 import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.admin.http.HttpServerRequest;
@@ -50,7 +51,7 @@ public final class ConsoleLogins implements AutoCloseable {
                 method,
                 path,
                 "",
-                Map.of("Cookie", List.of(cookie), "Host", List.of("localhost")),
+                new Headers().add("Cookie", cookie).add("Host", "localhost"),
                 body.getBytes(StandardCharsets.UTF_8),
                 "192.0.2.7");
     }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.admin.http.CallEffect;
 import io.spirula.common.admin.http.ServerCertificate;
-import io.spirula.common.http.client.PinnedTrustManager;
+import io.spirula.common.http.client.ClientTls;
 import io.spirula.common.http.message.Headers;
 import io.spirula.common.http.message.Response;
 import io.spirula.common.json.Jackson;
@@ -76,7 +76,7 @@ class GatewayConsoleTest {
                 .find("other", new Random(1))
                 .join();
         try (HttpClient pinned = HttpClient.newBuilder()
-                .sslContext(PinnedTrustManager.context(stored.leaf()))
+                .sslContext(ClientTls.pinned(stored.leaf()))
                 .build()) {
             var secure = new ConsoleClient(pinned, gateway.url().replace("http:", "https:"), "");
             assertThat(secure.tryLogIn(ConsoleGateway.ACCESS_KEY, ConsoleGateway.SECRET_KEY)

@@ -7,8 +7,6 @@ import io.spirula.common.stream.ByteSource;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.RunningChecksum;
 import java.io.EOFException;
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.EnumMap;
@@ -21,29 +19,36 @@ import java.util.concurrent.CompletableFuture;
 final class SourceBody extends AbstractByteSource {
     /** The size of the pieces for a reader that offers no space. */
     private static final int PIECE_BYTES = 256 << 10;
-    /** The most that the JDK reads from a socket at a time. */
-    private static final int READ_BYTES = 128 << 10;
+
+    private static final int FIRST_PIECE_BYTES = 128 << 10;
 
     private final ImportContext context;
     private final ImportReport report;
-    private final InputStream in;
+    private final SourceServer.Answer in;
+    private final boolean isLast;
     private final Map<ChecksumAlgorithm, RunningChecksum> running = new EnumMap<>(ChecksumAlgorithm.class);
     private long leftBytes;
     private Bytes first;
 
-    /** Reads the first piece on the calling thread, so that a small object needs no other one. */
+    /**
+     * Reads the first piece on the calling thread, so that a small object needs no other one.
+     *
+     * @param isLast whether the answer must end after these bytes
+     */
     SourceBody(
             ImportContext context,
             ImportReport report,
-            InputStream in,
+            SourceServer.Answer in,
             long lengthBytes,
+            boolean isLast,
             Set<ChecksumAlgorithm> wanted) {
         this.context = context;
         this.report = report;
         this.in = in;
+        this.isLast = isLast;
         wanted.forEach(algorithm -> running.put(algorithm, algorithm.start()));
         leftBytes = lengthBytes;
-        first = receive(ByteBuffer.allocate(Math.clamp(leftBytes, 0, READ_BYTES)));
+        first = receive(ByteBuffer.allocate(Math.clamp(leftBytes, 0, FIRST_PIECE_BYTES)));
     }
 
     @Override
@@ -66,23 +71,18 @@ final class SourceBody extends AbstractByteSource {
     }
 
     private Bytes receive(ByteBuffer target) {
-        byte[] data = new byte[Math.min(target.remaining(), READ_BYTES)];
-        try {
-            while (target.hasRemaining()) {
-                report.requireRunning();
-                int length = in.read(data, 0, Math.min(data.length, target.remaining()));
-                if (length < 0) {
-                    throw new EOFException("the data ends early");
-                }
-                target.put(data, 0, length);
-                leftBytes -= length;
-                report.received(length);
+        while (target.hasRemaining()) {
+            report.requireRunning();
+            Bytes data = in.read(target.remaining());
+            if (data.isEmpty()) {
+                throw SourceServer.failure(new EOFException("the data ends early"));
             }
-            if (leftBytes == 0 && in.read() >= 0) {
-                throw new S3ClientException("the source sends more data than it has announced");
-            }
-        } catch (IOException e) {
-            throw SourceServer.failure(e);
+            target.put(data.backingArray(), data.backingOffset(), data.size());
+            leftBytes -= data.size();
+            report.received(data.size());
+        }
+        if (leftBytes == 0 && isLast && !in.read(1).isEmpty()) {
+            throw new S3ClientException("the source sends more data than it has announced");
         }
         Bytes piece = ByteSource.viewOf(target.flip());
         running.values().forEach(checksum -> checksum.update(piece));

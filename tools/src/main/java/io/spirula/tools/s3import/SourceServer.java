@@ -1,6 +1,5 @@
 package io.spirula.tools.s3import;
 
-import io.spirula.common.admin.http.BodyPipe;
 import io.spirula.common.aws.AwsRequestSigner;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
@@ -15,11 +14,11 @@ import io.spirula.common.s3.S3ClientException;
 import io.spirula.common.s3.S3Transport;
 import io.spirula.common.s3.S3Transport.Call;
 import io.spirula.common.s3.S3Transport.Reply;
+import io.spirula.common.stream.SlicedSource;
 import io.spirula.rgw.client.BucketListing;
 import io.spirula.rgw.client.ReplyDocuments;
 import io.spirula.rgw.xml.XmlElement;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
@@ -50,7 +49,16 @@ public final class SourceServer {
     private @Nullable Boolean hasMinioOwner;
 
     /** A successful response, whose body has not been read. */
-    record Answer(Headers headers, InputStream body) implements AutoCloseable {
+    record Answer(Headers headers, SlicedSource body) implements AutoCloseable {
+        /** Blocks until some of the next {@code maxBytes} have arrived. Returns no bytes at the end. */
+        Bytes read(int maxBytes) {
+            try {
+                return HttpClient.await(body.next(maxBytes));
+            } catch (IOException e) {
+                throw failure(e);
+            }
+        }
+
         /** Returns a header that is a natural number, or -1 if there is no such header. */
         long number(String header) {
             String text = headers.get(header);
@@ -59,11 +67,7 @@ public final class SourceServer {
 
         @Override
         public void close() {
-            try {
-                body.close();
-            } catch (IOException e) {
-                throw failure(e);
-            }
+            body.close();
         }
     }
 
@@ -118,7 +122,7 @@ public final class SourceServer {
     Answer get(String bucket, SourceVersion version, Map<String, String> headers, String... parameters) {
         Call call = new Call("GET", version.target(bucket, parameters), headers, timeout).streamed();
         Reply reply = read(call, version.size());
-        return new Answer(reply.headers(), BodyPipe.of(reply.data(), timeout));
+        return new Answer(reply.headers(), new SlicedSource(reply.data(), Integer.MAX_VALUE, reply.data()::close));
     }
 
     /** Returns the headers of an object, with retries. */

@@ -2,8 +2,6 @@ package io.spirula.tools.s3import;
 
 import io.spirula.common.http.message.Headers;
 import io.spirula.common.s3.S3ClientException;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -32,17 +30,13 @@ final class SourceStream implements AutoCloseable {
         return headers;
     }
 
-    /** A range of an object's data, in bytes. */
-    record Range(long offset, long length) {}
-
-    /** Passes the range that follows the last one to a reader, with retries. The reader must read all of it. */
-    <T> T read(Range range, Function<InputStream, T> reader) {
+    /** Lets a reader take the next range, with retries. It begins at a byte offset, where the last one has ended. */
+    <T> T read(long offset, Function<SourceServer.Answer, T> reader) {
         return source.retry(() -> {
-            SourceServer.Answer answer = open == null ? resume(range.offset) : open;
+            SourceServer.Answer answer = open == null ? resume(offset) : open;
             open = answer;
             try {
-                boolean isLast = range.offset + range.length == version.size();
-                return reader.apply(isLast ? answer.body() : new Limited(answer.body(), range.length));
+                return reader.apply(answer);
             } catch (S3ClientException e) {
                 close();
                 throw e;
@@ -69,30 +63,6 @@ final class SourceStream implements AutoCloseable {
         open = null;
         if (answer != null) {
             answer.close();
-        }
-    }
-
-    /** The next bytes of a stream that stays open. */
-    private static final class Limited extends InputStream {
-        private final InputStream in;
-        private long leftBytes;
-
-        Limited(InputStream in, long lengthBytes) {
-            this.in = in;
-            leftBytes = lengthBytes;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
-        }
-
-        @Override
-        public int read(byte[] target, int offset, int length) throws IOException {
-            int count = leftBytes == 0 ? -1 : in.read(target, offset, (int) Math.min(length, leftBytes));
-            leftBytes -= Math.max(count, 0);
-            return count;
         }
     }
 }

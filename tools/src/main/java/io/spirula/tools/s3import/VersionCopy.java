@@ -24,8 +24,6 @@ import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.s3.object.ObjectHeaders;
 import io.spirula.rgw.s3.object.PutObject;
 import io.spirula.rgw.s3.object.StorageClasses;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.EnumMap;
@@ -172,7 +170,7 @@ final class VersionCopy {
     private ObjectVersion copyWhole() {
         try (SourceServer.Answer answer = source.get(sourceBucket, version, WITH_CHECKSUMS)) {
             NewObjectMetadata known = describe(answer.headers());
-            SourceBody body = new SourceBody(context, report, answer.body(), version.size(), checksums.keySet());
+            SourceBody body = new SourceBody(context, report, answer, version.size(), true, checksums.keySet());
             Function<String, Map<String, String>> verified = md5 -> {
                 confirm(md5);
                 Map<String, String> computed = body.checksums();
@@ -201,7 +199,8 @@ final class VersionCopy {
         try (SourceStream data = new SourceStream(source, sourceBucket, version, WITH_CHECKSUMS)) {
             return copyInParts(data.headers(), sizes.size(), original, (upload, part) -> {
                 long length = sizes.get(part.number - 1);
-                return data.read(new SourceStream.Range(part.offset, length), in -> store(upload, part, in, length));
+                return data.read(
+                        part.offset, in -> store(upload, part, in, length, part.offset + length == version.size()));
             });
         }
     }
@@ -262,14 +261,14 @@ final class VersionCopy {
                     || (part.number == part.count ? end != version.size() : end >= version.size())) {
                 throw new PartsUnavailable();
             }
-            return store(upload, part, answer.body(), length);
+            return store(upload, part, answer, length, true);
         } catch (S3ClientException e) {
             throw SourceServer.lacksOperation(e) || e.status() == 400 || e.status() == 416 ? new PartsUnavailable() : e;
         }
     }
 
-    private UploadedPart store(Upload upload, Part part, InputStream in, long lengthBytes) {
-        SourceBody body = new SourceBody(context, report, in, lengthBytes, checksums.keySet());
+    private UploadedPart store(Upload upload, Part part, SourceServer.Answer in, long lengthBytes, boolean isLast) {
+        SourceBody body = new SourceBody(context, report, in, lengthBytes, isLast, checksums.keySet());
         return context.awaitTransfer(() -> objects.uploads()
                 .putPart(key, upload.started, part.number, lengthBytes, body, upload.dataKey, _ -> body.checksums()));
     }
@@ -279,10 +278,8 @@ final class VersionCopy {
         Map<String, String> range = version.size() == 0 ? Map.of() : Map.of("range", "bytes=0-0");
         return source.retry(() -> {
             try (SourceServer.Answer answer = source.get(bucket, version, range)) {
-                answer.body().readNBytes(1);
+                answer.read(1);
                 return requireUnchanged(version, answer.headers());
-            } catch (IOException e) {
-                throw SourceServer.failure(e);
             }
         });
     }

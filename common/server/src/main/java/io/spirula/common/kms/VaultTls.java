@@ -10,7 +10,6 @@ import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.env.TextFile;
 import io.spirula.common.http.client.ClientTls;
-import io.spirula.common.http.client.UnverifiedTls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -31,9 +30,7 @@ final class VaultTls {
      */
     static SSLContext of(Config config) {
         try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(identity(config), trust(config), null);
-            return context;
+            return ClientTls.contextOf(identity(config), trust(config));
         } catch (IOException | GeneralSecurityException e) {
             throw new ConfigException("cannot use the files of rgw_crypt_vault_ssl_*: " + e.getMessage(), e);
         }
@@ -61,7 +58,7 @@ final class VaultTls {
 
     private static TrustManager @Nullable [] trust(Config config) throws IOException, GeneralSecurityException {
         if (!config.get(RGW_CRYPT_VAULT_VERIFY_SSL)) {
-            return UnverifiedTls.trustManagers();
+            return ClientTls.anybody();
         }
         String file = config.get(RGW_CRYPT_VAULT_SSL_CACERT);
         return file.isEmpty() ? null : ClientTls.authorities(TextFile.read(Path.of(file)));

@@ -1,5 +1,6 @@
 package io.spirula.mgr.dashboard;
 
+import io.spirula.common.http.message.Headers;
 import io.spirula.common.admin.http.CallEffect;
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.admin.http.HttpServerResponse;
@@ -41,11 +42,13 @@ public final class DashboardTarget {
                 "PUT /api/types/a?INTEGER=1\nAuthorization: Bearer a\nAccept: application/vnd.ceph.api.v1.0+json");
         return FuzzTarget.ofText(List.of(), seeds, text -> {
             TextRequest request = TextRequest.parse(text);
-            HttpServerResponse response = api.handle(new HttpServerRequest(
+            Headers headers = new Headers();
+request.headers().forEach((name, values) -> values.forEach(value -> headers.add(name, value)));
+HttpServerResponse response = api.handle(new HttpServerRequest(
                     request.method(),
                     request.path().replace("%", "%25"), // The HTTP server refuses malformed escapes.
                     request.query(),
-                    request.headers(),
+                    headers,
                     Bytes.of(request.body()).toArray(),
                     "192.0.2.1"));
             return response.status() < 300;

@@ -13,21 +13,18 @@ import io.spirula.common.stream.ByteAccumulator;
 import io.spirula.common.stream.ByteSource;
 import io.spirula.common.stream.FutureFailures;
 import io.spirula.common.stream.ReactorLink;
+import io.spirula.common.stream.SlicedSource;
 import io.spirula.common.tenant.AddressTenants;
 import io.spirula.common.tenant.EvictingLimit;
 import io.spirula.common.tenant.SharedBudget;
 import io.spirula.common.tenant.ThrottleLedger;
-import java.io.ByteArrayInputStream;
 import java.io.EOFException;
-import java.io.InputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -43,6 +40,9 @@ final class BlockingHttpService implements HttpService {
     private static final Logger LOG = LoggerFactory.getLogger(BlockingHttpPort.class);
     private static final int MAX_BODY_BYTES = 1 << 20;
     private static final int MAX_REQUESTS = 64;
+    /** The pieces of a response are small, because Netty copies them to direct memory, which the messengers need. */
+    private static final int PIECE_BYTES = 32 << 10;
+
     private static final Duration RECEIVE_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration SEND_TIMEOUT = Duration.ofSeconds(60);
 
@@ -54,7 +54,7 @@ final class BlockingHttpService implements HttpService {
     private final EvictingLimit<Exchange> leaving;
 
     /** The streamed bodies of the responses that are being sent. */
-    private final Set<InputStream> streams = ConcurrentHashMap.newKeySet();
+    private final Set<ByteSource> streams = ConcurrentHashMap.newKeySet();
 
     BlockingHttpService(BlockingHttpPort.Handler handler, Executor reactor, Executor threads, ThrottleLedger ledger) {
         this.handler = handler;
@@ -68,7 +68,7 @@ final class BlockingHttpService implements HttpService {
 
     /** Closes the bodies of unfinished responses, after the reactor has stopped. */
     void close() {
-        streams.forEach(InputStreamSource::close);
+        streams.forEach(ByteSource::close);
     }
 
     @Override
@@ -107,7 +107,7 @@ final class BlockingHttpService implements HttpService {
         private final IncomingRequest request;
         private final String tenant;
         private SharedBudget.@Nullable Reservation slot;
-        private @Nullable BodyPipe upload;
+        private boolean hasResponded;
         private Reactor.Timer sending = () -> {};
 
         Exchange(IncomingRequest request) {
@@ -118,8 +118,7 @@ final class BlockingHttpService implements HttpService {
         CompletableFuture<HttpServerResponse> run() {
             if (handler.streamsBody(request.method(), decodedPath())) {
                 // A body that the handler leaves unread is discarded after the response.
-                upload = new BodyPipe(RECEIVE_TIMEOUT, () -> reactor.execute(this::readUpload), () -> {});
-                return callHandler(Bytes.EMPTY);
+                return callHandler(Bytes.EMPTY, new ReactorLink(Runnable::run, reactor).view(this::readUpload));
             }
             checkSize(Long.parseLong(request.headers().get("content-length", "0")));
             Reactor.Timer deadline = request.sender().disconnectAfter(RECEIVE_TIMEOUT);
@@ -131,7 +130,7 @@ final class BlockingHttpService implements HttpService {
                         deadline.cancel();
                         arriving.release(this);
                     })
-                    .thenCompose(this::callHandler);
+                    .thenCompose(body -> callHandler(body, null));
         }
 
         private String decodedPath() {
@@ -158,35 +157,24 @@ final class BlockingHttpService implements HttpService {
             }
         }
 
-        private void readUpload() {
-            BodyPipe pipe = upload;
-            if (pipe != null) {
-                Futures.whenDone(request.body().next(), (piece, error) -> {
-                    if (error != null || piece.isEmpty()) {
-                        pipe.end(error == null ? null : Futures.cause(error));
-                    } else {
-                        pipe.deliver(List.of(ByteBuffer.wrap(piece.toArray())));
-                    }
-                });
-            }
+        private CompletableFuture<Bytes> readUpload() {
+            return hasResponded
+                    ? CompletableFuture.failedFuture(new EOFException("the response has begun"))
+                    : request.body().next();
         }
 
         /** Runs the handler. It keeps its slot if the client leaves, so clients that leave cannot start more. */
-        private CompletableFuture<HttpServerResponse> callHandler(Bytes body) {
+        private CompletableFuture<HttpServerResponse> callHandler(Bytes body, @Nullable ByteSource upload) {
             SharedBudget.Account account = slots.accountOf(tenant);
             if (!account.admits(1)) {
                 throw new ApiError(503, "unavailable", "too many requests at a time");
             }
             slot = account.reserve(1);
-            Map<String, List<String>> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-            request.headers()
-                    .names()
-                    .forEach(name -> headers.put(name, request.headers().all(name)));
             var parsed = new HttpServerRequest(
                     request.method(),
                     request.path(),
                     request.query(),
-                    headers,
+                    request.headers(),
                     body.toArray(),
                     request.peer(),
                     request.secure(),
@@ -204,16 +192,14 @@ final class BlockingHttpService implements HttpService {
         }
 
         Response respond(HttpServerResponse response) {
-            if (upload != null) {
-                upload.end(new EOFException("the response has begun"));
-                upload = null;
-            }
+            hasResponded = true;
             Headers headers = new Headers();
             response.headers().forEach(headers::add);
-            InputStream stream = response.stream();
+            ByteSource stream = response.stream();
             if (stream != null) {
                 streams.add(stream);
-                ByteSource body = new InputStreamSource(stream, new ReactorLink(reactor, threads), () -> {
+                ByteSource body = new SlicedSource(onReactor(stream), PIECE_BYTES, () -> {
+                    stream.close();
                     streams.remove(stream);
                     release();
                 });
@@ -223,9 +209,18 @@ final class BlockingHttpService implements HttpService {
             release();
             sending = request.sender().disconnectAfter(SEND_TIMEOUT);
             hold(leaving, response.body().length);
-            ByteSource body =
-                    new InputStreamSource(new ByteArrayInputStream(response.body()), ReactorLink.NONE, this::release);
+            ByteSource body = new SlicedSource(ByteSource.of(Bytes.wrap(response.body())), PIECE_BYTES, this::release);
             return new Response(response.status(), headers.remove("content-length"), body, response.body().length);
+        }
+
+        /** The server logs no IOException of a response, because it takes that for a client that has left. */
+        private ByteSource onReactor(ByteSource stream) {
+            return new ReactorLink(reactor, Runnable::run)
+                    .view(stream)
+                    .through(piece -> piece.exceptionallyCompose(error -> CompletableFuture.failedFuture(
+                            Futures.cause(error) instanceof IOException e
+                                    ? new UncheckedIOException(e.getMessage(), e)
+                                    : error)));
         }
 
         private void release() {

@@ -1,7 +1,8 @@
 package io.spirula.common.admin.http;
 
 import io.spirula.common.http.GuessableSecrets;
-import java.io.InputStream;
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.stream.ByteSource;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -15,25 +16,23 @@ import org.jspecify.annotations.Nullable;
  *
  * @param rawPath the path as it was sent, with valid escapes; it starts with a slash
  * @param query the text after the question mark as it was sent; empty if there is none
- * @param headers the headers' values; names are compared without regard to case
  * @param body the whole body; empty if it is streamed
  * @param client the client's IP address
  * @param secure whether the client has used TLS
  * @param stream the body while it arrives, if {@link BlockingHttpPort.Handler#streamsBody} asks for that; otherwise
- *     null
+ *     null. Any thread may read it
  */
 public record HttpServerRequest(
         String method,
         String rawPath,
         String query,
-        Map<String, List<String>> headers,
+        Headers headers,
         byte[] body,
         String client,
         boolean secure,
-        @Nullable InputStream stream) {
+        @Nullable ByteSource stream) {
     /** Creates a request without TLS whose body has arrived. */
-    public HttpServerRequest(
-            String method, String path, String query, Map<String, List<String>> headers, byte[] body, String client) {
+    public HttpServerRequest(String method, String path, String query, Headers headers, byte[] body, String client) {
         this(method, path, query, headers, body, client, false, null);
     }
 
@@ -70,9 +69,21 @@ public record HttpServerRequest(
         return values;
     }
 
+    /**
+     * Returns the length of the {@link #stream}.
+     *
+     * @throws ApiError if the client has not announced it
+     */
+    public long streamBytes() {
+        if (headers.has("Transfer-Encoding")) {
+            throw new ApiError(411, "length_required", "an upload needs the header Content-Length");
+        }
+        return Long.parseLong(headers.get("Content-Length", "0"));
+    }
+
     /** Returns whether the request comes from loopback, and through no proxy. */
     public boolean isLocal() {
-        return GuessableSecrets.isLocal(client, headers::containsKey);
+        return GuessableSecrets.isLocal(client, headers::has);
     }
 
     /** Returns the decoded path. */
@@ -89,8 +100,7 @@ public record HttpServerRequest(
 
     /** Returns the first value of a header, or null if the request does not have it. */
     public @Nullable String header(String name) {
-        List<String> values = headers.get(name);
-        return values == null || values.isEmpty() ? null : values.getFirst();
+        return headers.get(name);
     }
 
     /**
@@ -98,7 +108,7 @@ public record HttpServerRequest(
      * second cookie with the same name, and then neither counts.
      */
     public String cookie(String name) {
-        List<String> found = headers.getOrDefault("Cookie", List.of()).stream()
+        List<String> found = headers.all("Cookie").stream()
                 .flatMap(line -> Stream.of(line.split(";")))
                 .map(String::strip)
                 .filter(pair -> pair.startsWith(name + "="))

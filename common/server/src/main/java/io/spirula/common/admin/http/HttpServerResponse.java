@@ -1,7 +1,7 @@
 package io.spirula.common.admin.http;
 
 import io.spirula.common.command.Json;
-import java.io.InputStream;
+import io.spirula.common.stream.ByteSource;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
  * A response of a {@link BlockingHttpPort}.
  *
  * @param stream a body of any size in place of {@code body}, or null. The server reads it as fast as the client takes
- *     it, and closes it. Its length is the header Content-Length, if there is one.
+ *     it, and closes it. It must not block. Its length is the header Content-Length, if there is one.
  */
 public record HttpServerResponse(
         int status,
         Map<String, String> headers,
         byte[] body,
-        @Nullable InputStream stream) {
+        @Nullable ByteSource stream) {
     /** Creates a response whose body is in memory. */
     public HttpServerResponse(int status, Map<String, String> headers, byte[] body) {
         this(status, headers, body, null);

@@ -1,5 +1,6 @@
 package io.spirula.common.admin.http;
 
+import io.spirula.common.http.client.ClientTls;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
@@ -117,14 +118,7 @@ public record ServerCertificate(String chain, String key) {
      * @throws IOException with a one-line message, if the chain or the key is invalid
      */
     public SSLContext context() throws IOException {
-        KeyManagerFactory keys = keyManagers();
-        try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(keys.getKeyManagers(), null, null);
-            return context;
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e);
-        }
+        return ClientTls.contextOf(keyManagers().getKeyManagers(), null);
     }
 
     /**

@@ -1,24 +1,31 @@
 package io.spirula.common.http.client;
 
+import io.netty.handler.ssl.util.FingerprintTrustManagerFactory;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.spirula.common.aws.Hmac;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
+import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.util.Collection;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
 
 /** The certificates that a request trusts. Only requests with equal objects share connections. */
 public interface ClientTls {
     /** The authorities that Java trusts. */
     ClientTls SYSTEM = SSLContext::getDefault;
 
-    ClientTls UNVERIFIED = () -> UnverifiedTls.CONTEXT;
+    /** Checks neither the issuer of a certificate nor its host names, as with {@code rgw_verify_ssl = false}. */
+    ClientTls UNVERIFIED = ClientTls::unverified;
 
     /** Creates the context. May block. */
     SSLContext context() throws GeneralSecurityException, IOException;
@@ -33,7 +40,7 @@ public interface ClientTls {
         record Authorities(String pem) implements ClientTls {
             @Override
             public SSLContext context() throws GeneralSecurityException, IOException {
-                return contextOf(authorities(pem));
+                return contextOf(null, authorities(pem));
             }
         }
         return pem.isEmpty() ? SYSTEM : new Authorities(pem);
@@ -66,9 +73,35 @@ public interface ClientTls {
                 .generateCertificates(new ByteArrayInputStream(pem.getBytes(StandardCharsets.UTF_8)));
     }
 
-    static SSLContext contextOf(TrustManager... trust) throws GeneralSecurityException {
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trust, null);
-        return context;
+    /** Returns the context of {@link #UNVERIFIED}. */
+    static SSLContext unverified() {
+        return contextOf(null, anybody());
+    }
+
+    /** Returns trust managers that accept every certificate. */
+    static TrustManager[] anybody() {
+        return InsecureTrustManagerFactory.INSTANCE.getTrustManagers();
+    }
+
+    /** Accepts exactly one certificate, whatever its names and its issuer. The server proves that it has the key. */
+    static SSLContext pinned(Certificate expected) {
+        try {
+            var trust =
+                    FingerprintTrustManagerFactory.builder("SHA-256").fingerprints(Hmac.hash(expected.getEncoded()));
+            return contextOf(null, trust.build().getTrustManagers());
+        } catch (CertificateEncodingException e) {
+            throw new IllegalArgumentException(e);
+        }
+    }
+
+    /** Returns a context with the own keys, if any, and with trust managers, or else those of Java. */
+    static SSLContext contextOf(KeyManager @Nullable [] keys, TrustManager @Nullable [] trust) {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(keys, trust, null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every JDK has TLS", e);
+        }
     }
 }

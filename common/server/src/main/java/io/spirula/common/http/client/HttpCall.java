@@ -6,19 +6,15 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.ByteSource;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A request of an {@link HttpClient}, with its limits. It must not be changed after it has been sent. */
 public final class HttpCall {
-    private static final int PIECE_BYTES = 128 << 10;
 
     /** Decides to which addresses a request may go. */
     @FunctionalInterface
@@ -91,26 +87,6 @@ public final class HttpCall {
         stream = lengthBytes == 0 ? null : source;
         length = lengthBytes;
         return this;
-    }
-
-    /** Streams exactly {@code lengthBytes}, which are read on virtual threads. The caller closes the stream. */
-    public HttpCall body(InputStream in, long lengthBytes) {
-        return body(sourceOf(in, lengthBytes), lengthBytes);
-    }
-
-    /** Returns a source that reads a stream of {@code lengthBytes} on virtual threads, and leaves it open. */
-    public static ByteSource sourceOf(InputStream in, long lengthBytes) {
-        int pieceBytes = (int) Math.min(PIECE_BYTES, lengthBytes);
-        return () -> CompletableFuture.supplyAsync(() -> read(in, pieceBytes), Thread::startVirtualThread);
-    }
-
-    private static Bytes read(InputStream in, int maxBytes) {
-        try {
-            byte[] piece = new byte[maxBytes];
-            return Bytes.wrap(piece, 0, Math.max(0, in.read(piece)));
-        } catch (IOException e) {
-            throw new CompletionException(e);
-        }
     }
 
     public HttpCall tls(ClientTls trusted) {

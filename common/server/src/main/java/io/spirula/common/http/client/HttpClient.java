@@ -3,14 +3,11 @@ package io.spirula.common.http.client;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.channel.Channel;
-import io.spirula.common.admin.http.BodyPipe;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.msgr.netty.NettyReactor;
-import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.ByteAccumulator;
 import io.spirula.common.stream.ByteSource;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -118,39 +115,26 @@ public final class HttpClient implements AutoCloseable {
     /** Reads the body of a response into memory, within 20 times the call's {@code silence}. */
     public static CompletableFuture<HttpReply<Bytes>> collect(
             HttpReply<ByteSource> reply, int maxBytes, Duration silence) {
-        ByteArrayOutputStream whole = new ByteArrayOutputStream();
+
         long endNanos = System.nanoTime() + BODY_SILENCES_MAX * silence.toNanos();
-        return AsyncLoop.whileTrue(() -> reply.body().next().thenApply(piece -> {
-                    if (piece.size() > maxBytes - whole.size()) {
+        return ByteAccumulator.all(reply.body(), size -> {
+                    if (size > maxBytes) {
                         throw new CompletionException(new IOException("the answer exceeds " + maxBytes + " bytes"));
                     } else if (System.nanoTime() - endNanos > 0) {
                         throw new CompletionException(new IOException("the answer does not end"));
                     }
-                    whole.write(piece.backingArray(), piece.backingOffset(), piece.size());
-                    return !piece.isEmpty();
-                }))
+                })
                 .whenComplete((x, error) -> reply.body().close())
-                .thenApply(x -> reply.with(Bytes.wrap(whole.toByteArray())));
+                .thenApply(reply::with);
     }
 
     /** Like {@link #fetch}, but blocks. */
     public HttpReply<Bytes> await(HttpCall call, int maxBytes) throws IOException {
-        return get(fetch(call, maxBytes));
+        return await(fetch(call, maxBytes));
     }
 
-    /** Like {@link #open}, but blocks. */
-    public HttpReply<InputStream> stream(HttpCall call) throws IOException {
-        CompletableFuture<HttpReply<ByteSource>> head = open(call);
-        try {
-            HttpReply<ByteSource> reply = get(head);
-            return reply.with(BodyPipe.of(reply.body(), call.silence));
-        } catch (InterruptedIOException e) {
-            var unusedFuture = head.thenAccept(late -> late.body().close());
-            throw e;
-        }
-    }
-
-    private static <T> T get(CompletableFuture<T> result) throws IOException {
+    /** Blocks until a future of a client or of a response's body completes, or the thread is interrupted. */
+    public static <T> T await(CompletableFuture<T> result) throws IOException {
         try {
             return result.get();
         } catch (ExecutionException e) {

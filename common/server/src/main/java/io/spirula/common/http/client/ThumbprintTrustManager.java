@@ -7,6 +7,7 @@ import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
@@ -17,7 +18,7 @@ import javax.net.ssl.X509TrustManager;
 record ThumbprintTrustManager(Thumbprints thumbprints) implements X509TrustManager, ClientTls {
     @Override
     public SSLContext context() throws GeneralSecurityException {
-        return thumbprints.isEmpty() ? SSLContext.getDefault() : ClientTls.contextOf(this);
+        return thumbprints.isEmpty() ? SSLContext.getDefault() : ClientTls.contextOf(null, new TrustManager[] {this});
     }
 
     @Override

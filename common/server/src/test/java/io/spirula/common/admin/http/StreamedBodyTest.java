@@ -1,5 +1,9 @@
 package io.spirula.common.admin.http;
 
+import io.spirula.common.stream.AbstractByteSource;
+import io.spirula.common.stream.ByteAccumulator;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.ByteSource;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -28,7 +32,7 @@ class StreamedBodyTest {
 
     @Test
     void anUploadReachesItsHandlerWhileItArrivesAndFailsIfTheClientLeaves() throws Exception {
-        CompletableFuture<InputStream> body = new CompletableFuture<>();
+        CompletableFuture<ByteSource> body = new CompletableFuture<>();
         CompletableFuture<HttpServerResponse> response = new CompletableFuture<>();
         BlockingHttpPort.Handler handler = new BlockingHttpPort.Handler() {
             @Override
@@ -46,47 +50,28 @@ class StreamedBodyTest {
             try (Socket socket = new Socket(LOOPBACK, server.address().getPort())) {
                 socket.getOutputStream()
                         .write("PUT / HTTP/1.1\r\nContent-Length: 9000000000\r\n\r\nabc".getBytes(UTF_8));
-                assertThat(body.get(1, TimeUnit.MINUTES).readNBytes(3))
-                        .asString(UTF_8)
+                assertThat(body.get(1, TimeUnit.MINUTES).next().get(1, TimeUnit.MINUTES).utf8())
                         .isEqualTo("abc");
             }
-            assertThatThrownBy(body.join()::readAllBytes).hasMessageContaining("incomplete body");
+            assertThatThrownBy(() -> body.join().next().get(1, TimeUnit.MINUTES)).hasMessageContaining("incomplete body");
         } finally {
             response.complete(HttpServerResponse.of(200, "text/plain", ""));
         }
     }
 
     @Test
-    void aPipeAsksForDataOnlyWhenItIsEmptyAndDoesNotWaitForever() throws IOException {
-        List<String> events = new ArrayList<>();
-        try (BodyPipe pipe =
-                new BodyPipe(Duration.ofMillis(1), () -> events.add("demand"), () -> events.add("cancel"))) {
-            pipe.deliver(List.of(ByteBuffer.wrap(new byte[] {1, 2})));
-            assertThat(pipe.readNBytes(2)).containsExactly(1, 2);
-            assertThat(events).isEmpty();
-            assertThatThrownBy(pipe::read).isInstanceOf(SocketTimeoutException.class);
-        }
-        assertThat(events).containsExactly("demand", "cancel");
-    }
-
-    @Test
     void anEndlessDownloadFollowsItsClientAndIsClosedWhenTheClientLeaves() throws Exception {
         CompletableFuture<Long> readUntilClosed = new CompletableFuture<>();
-        InputStream endless = new InputStream() {
-            private long total;
+        ByteSource endless = new ByteSource() {
+private long total;
 
-            @Override
-            public int read() {
-                return 0;
-            }
+@Override
+public CompletableFuture<Bytes> next() {
+total += 50_000;
+return CompletableFuture.completedFuture(Bytes.zeros(50_000));
+}
 
-            @Override
-            public int read(byte[] target, int offset, int length) {
-                total += length;
-                return length;
-            }
-
-            @Override
+@Override
             public void close() {
                 readUntilClosed.complete(total);
             }
@@ -101,11 +86,9 @@ class StreamedBodyTest {
 
     @Test
     void aDownloadWhoseSourceFailsHasNoLastChunk() throws IOException {
-        InputStream broken = InputStream.nullInputStream();
-        broken.close();
-        try (BlockingHttpPort server =
-                        serving(new SequenceInputStream(new ByteArrayInputStream(new byte[] {'a'}), broken));
-                Socket socket = get(server)) {
+        ByteSource broken = ByteSource.of(Bytes.of("a")).through(next -> next.join().isEmpty() ? CompletableFuture.failedFuture(new IOException("broken")) : next);
+try (BlockingHttpPort server = serving(broken);
+Socket socket = get(server)) {
             assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
                     .endsWith("\r\n\r\n1\r\na\r\n");
         }
@@ -115,15 +98,26 @@ class StreamedBodyTest {
     void aDownloadThatWaitsForItsSourceIsClosedWithThePort() throws Exception {
         CountDownLatch reading = new CountDownLatch(1);
         CountDownLatch closed = new CountDownLatch(1);
-        try (BlockingHttpPort server =
-                serving(new BodyPipe(Duration.ofHours(1), reading::countDown, closed::countDown))) {
+        ByteSource silent = new ByteSource() {
+@Override
+public CompletableFuture<Bytes> next() {
+reading.countDown();
+return new CompletableFuture<>();
+}
+
+@Override
+public void close() {
+closed.countDown();
+}
+};
+try (BlockingHttpPort server = serving(silent)) {
             get(server).close();
             assertThat(reading.await(1, TimeUnit.MINUTES)).isTrue();
         }
         assertThat(closed.await(1, TimeUnit.MINUTES)).isTrue();
     }
 
-    private static BlockingHttpPort serving(InputStream body) throws IOException {
+    private static BlockingHttpPort serving(ByteSource body) throws IOException {
         return BlockingHttpPort.listen(
                 new InetSocketAddress(LOOPBACK, 0),
                 null,
