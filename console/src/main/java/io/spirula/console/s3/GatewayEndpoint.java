@@ -1,6 +1,6 @@
 package io.spirula.console.s3;
 
-import io.spirula.common.aws.EndpointUrl;
+import io.spirula.common.http.client.UrlAuthority;
 import java.net.URI;
 import java.util.Map;
 
@@ -21,8 +21,8 @@ public record GatewayEndpoint(
      * @throws IllegalArgumentException if the text is not an HTTP or HTTPS URL with only a host and a port
      */
     public static URI parseUrl(String text) {
-        return EndpointUrl.parse(text)
-                .orElseThrow(
-                        () -> new IllegalArgumentException("the URL of a gateway has the form " + EndpointUrl.FORM));
+        return UrlAuthority.endpoint(text)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "the URL of a gateway has the form " + UrlAuthority.ENDPOINT_FORM));
     }
 }

@@ -1,11 +1,13 @@
 package io.spirula.console.s3;
 
 import static io.spirula.common.admin.http.ApiError.require;
+import static io.spirula.common.http.message.UriEncoding.encode;
 
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.aws.AwsRequestSigner;
 import io.spirula.common.aws.Hmac;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.common.s3.S3Transport;
 import io.spirula.common.stream.ByteSource;
 import java.nio.charset.StandardCharsets;
@@ -106,7 +108,7 @@ record GatewayRequest(
                 "the bucket's name is not valid");
         boolean isNormal = Stream.of("//", "/./", "/../").noneMatch(("/" + key + "/")::contains);
         return "/" + encode(bucket) + (key.isEmpty() ? "" : "/")
-                + (isNormal ? encode(key).replace("%2F", "/") : encode(key));
+                + (isNormal ? UriEncoding.encodePath(key) : encode(key));
     }
 
     private static Map<String, String> query(Map<String, String> arguments) {
@@ -116,10 +118,6 @@ record GatewayRequest(
     static Map<String, String> decode(String query) {
         require(query.chars().filter(c -> c == '&').count() < PARAMETERS_MAX, "there are too many parameters");
         return HttpServerRequest.parameters(query);
-    }
-
-    static String encode(String text) {
-        return AwsRequestSigner.encode(text, StandardCharsets.UTF_8);
     }
 
     /** Returns the parameters as a query or a form. */

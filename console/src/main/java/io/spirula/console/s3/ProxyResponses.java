@@ -7,6 +7,7 @@ import io.spirula.common.admin.http.HttpServerResponse;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.http.client.HttpClient;
 import io.spirula.common.http.client.HttpReply;
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.common.json.Jackson;
 import io.spirula.common.stream.ByteSource;
 import java.io.IOException;
@@ -59,7 +60,7 @@ final class ProxyResponses {
 
     /** Returns the Content-Disposition that saves an object under the last segment of its key. */
     static String attachment(String key) {
-        return "attachment; filename*=UTF-8''" + GatewayRequest.encode(key.substring(key.lastIndexOf('/') + 1));
+        return "attachment; filename*=UTF-8''" + UriEncoding.encode(key.substring(key.lastIndexOf('/') + 1));
     }
 
     /** Returns a document of the Admin Ops API without its secret keys. */

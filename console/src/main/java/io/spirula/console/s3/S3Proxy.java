@@ -11,6 +11,7 @@ import io.spirula.common.http.GuessableSecrets;
 import io.spirula.common.http.client.ClientTls;
 import io.spirula.common.http.client.HttpClient;
 import io.spirula.common.http.client.HttpReply;
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.common.s3.HttpS3Transport;
 import io.spirula.common.s3.S3Client;
 import io.spirula.common.s3.S3ClientException;
@@ -160,7 +161,7 @@ public final class S3Proxy implements AutoCloseable {
             while (xml.hasNext()) {
                 if (xml.next() == XMLStreamConstants.START_ELEMENT
                         && xml.getLocalName().equals("Key")) {
-                    keys.add(GatewayRequest.encode(xml.getElementText()).replace("%2F", "/"));
+                    keys.add(UriEncoding.encodePath(xml.getElementText()));
                 }
             }
         } catch (XMLStreamException e) {
@@ -179,8 +180,8 @@ public final class S3Proxy implements AutoCloseable {
         String path = GatewayRequest.path(arguments.getOrDefault("bucket", ""), key, gateway);
         String version = arguments.getOrDefault("version_id", "");
         URI object = URI.create(gateway.publicUrl() + path + "?response-content-disposition="
-                + GatewayRequest.encode(ProxyResponses.attachment(key))
-                + (version.isEmpty() ? "" : "&versionId=" + GatewayRequest.encode(version)));
+                + UriEncoding.encode(ProxyResponses.attachment(key))
+                + (version.isEmpty() ? "" : "&versionId=" + UriEncoding.encode(version)));
         Instant now = clock.now();
         URI link = new AwsRequestSigner(caller.credentials(), REGION, "s3")
                 .presign("GET", object, Duration.ofSeconds(seconds), now);

@@ -10,10 +10,10 @@ import static io.spirula.common.config.RgwConf.RGW_TRUSTED_PROXIES;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.IpNetwork;
+import io.spirula.common.value.HostPort;
 import io.spirula.common.value.Networks;
 import io.spirula.mgr.cluster.ModuleConfigKeyStore;
 import io.spirula.mgr.dashboard.account.DashboardUserStore;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -58,13 +58,7 @@ record DashboardServerSettings(
                 new DashboardServerSettings(address, port, tls, tokenSeconds, proxies, other.certificate, other.key));
     }
 
-    /**
-     * Returns the address to listen on. The default, {@code ::}, means all addresses, also on hosts without IPv6. Does
-     * not resolve host names, because DNS would block the manager's reactor.
-     */
     InetSocketAddress socketAddress() {
-        return address.equals("::")
-                ? new InetSocketAddress(port)
-                : new InetSocketAddress(InetAddress.ofLiteral(address), port);
+        return HostPort.listening(address, port);
     }
 }

@@ -20,6 +20,7 @@ import io.spirula.common.metrics.PerfCounterSample;
 import io.spirula.common.metrics.text.Labels;
 import io.spirula.common.metrics.text.PrometheusTextWriter;
 import io.spirula.common.types.EntityAddr;
+import io.spirula.common.value.HostPort;
 import io.spirula.mgr.cluster.ClusterView;
 import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.gateway.GatewaySnapshot;
@@ -30,7 +31,6 @@ import io.spirula.mgr.stats.DaemonSlowOps;
 import io.spirula.mgr.stats.MdsPerfCounters;
 import io.spirula.mgr.stats.PgMap;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -77,14 +77,8 @@ public final class PrometheusModule implements ManagerModule, SharedMetricsPort.
             return listenAddress;
         }
 
-        /**
-         * Returns the socket address to listen on. Does not resolve host names, because DNS would block the manager's
-         * reactor.
-         */
         InetSocketAddress address() {
-            return host.isEmpty() || host.equals("::")
-                    ? new InetSocketAddress(port)
-                    : new InetSocketAddress(InetAddress.ofLiteral(host), port);
+            return HostPort.listening(host.isEmpty() ? "::" : host, port);
         }
     }
 

@@ -7,9 +7,9 @@ import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.ByteSource;
 import io.spirula.common.stream.LoopStep;
 import io.spirula.rgw.message.Request;
+import io.spirula.rgw.message.RequestText;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.message.UriEncoding;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -165,7 +165,7 @@ public record FormUpload(Headers fields, ByteSource file) {
         }
 
         private static String utf8(byte[] bytes) {
-            return UriEncoding.utf8(bytes, () -> S3Error.MALFORMED_POST_REQUEST.exception("A form must be in UTF-8."));
+            return RequestText.utf8(bytes, () -> S3Error.MALFORMED_POST_REQUEST.exception("A form must be in UTF-8."));
         }
     }
 

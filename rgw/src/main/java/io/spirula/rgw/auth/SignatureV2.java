@@ -5,8 +5,8 @@ import io.spirula.common.aws.Hmac;
 import io.spirula.common.http.message.Headers;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Request;
+import io.spirula.rgw.message.RequestText;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.message.UriEncoding;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -147,6 +147,6 @@ record SignatureV2(String accessKey, String signature, String date, boolean pres
      * represented.
      */
     private static String decoded(String value) {
-        return Headers.encode(UriEncoding.decode(value, true));
+        return Headers.encode(RequestText.decode(value, true));
     }
 }

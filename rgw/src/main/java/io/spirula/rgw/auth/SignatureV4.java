@@ -1,14 +1,13 @@
 package io.spirula.rgw.auth;
 
+import io.spirula.common.aws.AwsRequestSigner;
+import io.spirula.common.aws.CanonicalRequest;
 import io.spirula.common.aws.Hmac;
 import io.spirula.common.http.message.Headers;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.message.UriEncoding;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -27,11 +26,10 @@ import org.jspecify.annotations.Nullable;
  */
 record SignatureV4(
         CredentialScope scope, String time, List<String> signedHeaders, String signature, boolean presigned) {
-    static final String ALGORITHM = "AWS4-HMAC-SHA256";
-    private static final long EXPIRES_MAX = Duration.ofDays(7).toSeconds();
+    static final String ALGORITHM = AwsRequestSigner.ALGORITHM;
+    private static final long EXPIRES_MAX = AwsRequestSigner.VALIDITY_MAX.toSeconds();
 
     private static final Pattern SECONDS = Pattern.compile("[0-9]{1,9}");
-    private static final Pattern BLANKS = Pattern.compile("\\s+");
 
     /** Reads the signature in the Authorization header, and checks its time. */
     static SignatureV4 ofHeader(String authorization, Headers headers, Instant now) {
@@ -50,7 +48,7 @@ record SignatureV4(
         if (scope == null || signature.isEmpty()) {
             throw S3Error.AUTHORIZATION_HEADER_MALFORMED.exception();
         }
-        String time = SignedRequestTimeCheck.basic(
+        String time = AwsRequestSigner.TIME.format(
                 SignedRequestTimeCheck.signed(headers.get("x-amz-date"), headers.get("date"), now));
         if (!time.startsWith(scope.date())) {
             throw S3Error.AUTHORIZATION_HEADER_MALFORMED.exception("The credential's date is not that of the request.");
@@ -102,8 +100,7 @@ record SignatureV4(
      * @param payload the hash of the body, or the word that stands for it
      */
     void verify(Request request, String payload, byte[] signingKey) {
-        String canonical = canonicalRequest(request, payload);
-        String toSign = ALGORITHM + "\n" + time + "\n" + scope.text() + "\n" + Hmac.hash(canonical);
+        String toSign = AwsRequestSigner.stringToSign(time, scope.text(), canonicalRequest(request, payload));
         if (!Hmac.same(Hmac.hex(Hmac.sha256(signingKey, toSign)), signature)) {
             Request shown = request.withHeaders(SignatureMismatchErrors.shown(request.headers()));
             throw SignatureMismatchErrors.of(scope.accessKey(), signature, toSign)
@@ -128,38 +125,13 @@ record SignatureV4(
     }
 
     private String canonicalRequest(Request request, String payload) {
-        StringBuilder out = new StringBuilder(512);
-        out.append(request.method()).append('\n');
-        out.append(UriEncoding.normalPath(request.path())).append('\n');
-        out.append(canonicalQuery(request.rawQuery())).append('\n');
-        for (String name : signedHeaders) {
-            out.append(name).append(':');
-            String separator = "";
-            for (String value : request.headers().all(name)) {
-                out.append(separator).append(BLANKS.matcher(value.strip()).replaceAll(" "));
-                separator = ",";
-            }
-            out.append('\n');
+        try {
+            return new CanonicalRequest(
+                            request.method(), request.path(), request.rawQuery(), presigned, signedHeaders, payload)
+                    .text(request.headers()::all);
+        } catch (IllegalArgumentException e) {
+            throw S3Error.INVALID_URI.exception();
         }
-        return out.append('\n')
-                .append(String.join(";", signedHeaders))
-                .append('\n')
-                .append(payload)
-                .toString();
-    }
-
-    private String canonicalQuery(String raw) {
-        List<QueryParameters.Parameter> parameters = new QueryParameters(raw, UriEncoding::normalParameter).all();
-        parameters.sort(
-                Comparator.comparing(QueryParameters.Parameter::name).thenComparing(QueryParameters.Parameter::value));
-        StringBuilder out = new StringBuilder();
-        for (QueryParameters.Parameter p : parameters) {
-            if (!presigned || !p.name().equals("X-Amz-Signature")) {
-                out.append(out.isEmpty() ? "" : "&").append(p.name());
-                out.append('=').append(p.value());
-            }
-        }
-        return out.toString();
     }
 
     /** Returns the session token that came with the request, or null if there is none. */

@@ -16,9 +16,6 @@ public final class SignedRequestTimeCheck {
     /** The largest accepted difference between the clocks of a client and the gateway. */
     static final Duration SKEW = Duration.ofMinutes(15);
 
-    /** The timestamp format of SigV4, such as 20130524T000000Z. */
-    private static final DateTimeFormatter BASIC =
-            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
     /** The HTTP date format without the day of the week, which is ignored. */
     private static final DateTimeFormatter HTTP = new DateTimeFormatterBuilder()
             .parseCaseInsensitive()
@@ -66,10 +63,6 @@ public final class SignedRequestTimeCheck {
             number = 10 * number + digit - '0';
         }
         return number;
-    }
-
-    static String basic(Instant time) {
-        return BASIC.format(time);
     }
 
     /** Returns the time in x-amz-date, or else in Date. Fails if it is missing, malformed or skewed too much. */

@@ -1,11 +1,12 @@
 package io.spirula.rgw.client;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.common.s3.S3Client;
 import io.spirula.common.s3.S3ClientException;
 import io.spirula.common.s3.S3Transport;
+import io.spirula.rgw.message.RequestText;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.xml.XmlElement;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -88,7 +89,7 @@ public record BucketListing(S3Client client, String bucket, boolean isVersioned,
     }
 
     private static String decode(XmlElement page, String key) {
-        return "url".equals(page.value("EncodingType")) ? UriEncoding.decode(key, true) : key;
+        return "url".equals(page.value("EncodingType")) ? RequestText.decode(key, true) : key;
     }
 
     private String markers(XmlElement page, List<Entry> entries) {

@@ -4,11 +4,11 @@ import io.spirula.common.http.HttpFault;
 import io.spirula.common.http.HttpService;
 import io.spirula.common.http.IncomingRequest;
 import io.spirula.common.http.message.Response;
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.xml.ErrorDocument;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,8 +1,8 @@
 package io.spirula.rgw.iam;
 
 import io.spirula.common.aws.Hmac;
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.message.UriEncoding;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.gateway.Bucket;
@@ -16,7 +17,6 @@ import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.lifecycle.LifecycleConfiguration.Action;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.replication.ReplicationConfiguration;
 import io.spirula.rgw.replication.ReplicationLog;
 import io.spirula.rgw.s3.lock.ObjectLock;

@@ -1,8 +1,8 @@
 package io.spirula.rgw.message;
 
+import io.spirula.common.http.message.UriEncoding;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The parameters of a request's query, decoded, in the order in which they arrived. */
@@ -19,20 +19,10 @@ public final class QueryParameters {
 
     /** Parses the part of a URI after the question mark. */
     public QueryParameters(String raw) {
-        this(raw, text -> UriEncoding.decode(text, true));
-    }
-
-    /** Parses a query, and converts its names and values with a function. */
-    public QueryParameters(String raw, UnaryOperator<String> convert) {
-        for (String part : raw.split("&")) {
-            if (!part.isEmpty()) {
-                int equals = part.indexOf('=');
-                String name = equals < 0 ? part : part.substring(0, equals);
-                String value = equals < 0 ? "" : part.substring(equals + 1);
-                parameters.add(new Parameter(convert.apply(name), convert.apply(value)));
-                nameLengths |= 1L << parameters.getLast().name.length();
-            }
-        }
+        UriEncoding.forEachParameter(raw, (name, value) -> {
+            parameters.add(new Parameter(RequestText.decode(name, true), RequestText.decode(value, true)));
+            nameLengths |= 1L << parameters.getLast().name.length();
+        });
     }
 
     /** Returns the first value of a parameter, or null if the query does not have it. */

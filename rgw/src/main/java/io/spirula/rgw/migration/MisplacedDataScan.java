@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.gateway.BlobRef;
@@ -14,7 +15,6 @@ import io.spirula.rgw.gateway.MultipartUpload;
 import io.spirula.rgw.gateway.MultipartUploads;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.UploadedPart;
-import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.message.VersionReplacedException;
 import io.spirula.rgw.pack.PackSlot;
 import io.spirula.rgw.repair.BucketIndexRepair;

@@ -1,9 +1,9 @@
 package io.spirula.rgw.notification;
 
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.policy.Arn;
 import java.util.Map;
 import java.util.StringJoiner;

@@ -1,5 +1,6 @@
 package io.spirula.rgw.notification;
 
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketRegistry;
@@ -7,7 +8,6 @@ import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.NamedDocumentStore;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.policy.Arn;
 import java.util.ArrayList;
 import java.util.List;

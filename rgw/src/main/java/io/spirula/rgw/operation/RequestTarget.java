@@ -2,9 +2,9 @@ package io.spirula.rgw.operation;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.http.message.Headers;
+import io.spirula.rgw.message.RequestText;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.policy.Arn;
 import org.jspecify.annotations.Nullable;
 
@@ -50,8 +50,8 @@ public record RequestTarget(
     public static RequestTarget ofCopySource(String sendersTenant, Headers headers) {
         String path = Headers.decode(headers.get("x-amz-copy-source", ""));
         int query = path.indexOf("?versionId=");
-        String version = query < 0 ? null : UriEncoding.decode(path.substring(query + "?versionId=".length()), false);
-        String decoded = UriEncoding.decode(query < 0 ? path : path.substring(0, query), false);
+        String version = query < 0 ? null : RequestText.decode(path.substring(query + "?versionId=".length()), false);
+        String decoded = RequestText.decode(query < 0 ? path : path.substring(0, query), false);
         String whole = decoded.startsWith("/") ? decoded.substring(1) : decoded;
         int slash = whole.indexOf('/');
         if (slash <= 0 || slash == whole.length() - 1) {

@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.backtrace.Backtrace;
 import io.spirula.rgw.backtrace.BlobAddress;
-import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.pack.PackEntry;
 import io.spirula.rgw.pack.PackState;
 import io.spirula.rgw.pack.PackTask;

@@ -1,6 +1,6 @@
 package io.spirula.rgw.policy;
 
-import io.spirula.rgw.message.UriEncoding;
+import io.spirula.common.http.message.UriEncoding;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

@@ -9,9 +9,9 @@ import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.Caller;
 import io.spirula.rgw.iam.CallerResolver;
 import io.spirula.rgw.message.BufferedBody;
+import io.spirula.rgw.message.RequestText;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.operation.RequestAuthorization;
 import io.spirula.rgw.operation.RequestContext;
@@ -43,7 +43,7 @@ record ContextStages(
     /** Takes the whole path as the key, so that admission control counts even "/" as the read of an object. */
     CompletableFuture<Response> parseWebsitePath(Exchange exchange, Pipeline next) {
         String bucket = targetParser.bucketOfWebsite(exchange.request);
-        String key = UriEncoding.decode(exchange.request.path().replaceFirst("^/", ""), false);
+        String key = RequestText.decode(exchange.request.path().replaceFirst("^/", ""), false);
         return next.run(exchange.with(new RequestTarget("", bucket, Bytes.of("/" + key), null)));
     }
 

@@ -2,7 +2,7 @@ package io.spirula.rgw.s3;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.message.UriEncoding;
+import io.spirula.rgw.message.RequestText;
 import io.spirula.rgw.operation.RequestTarget;
 import java.util.List;
 import java.util.Locale;
@@ -62,12 +62,12 @@ public record RequestTargetParser(List<String> domains, List<String> websites) {
         String key = path;
         if (bucket.isEmpty()) {
             int slash = path.indexOf('/');
-            bucket = UriEncoding.decode(slash < 0 ? path : path.substring(0, slash), false);
+            bucket = RequestText.decode(slash < 0 ? path : path.substring(0, slash), false);
             key = slash < 0 ? "" : path.substring(slash + 1);
         }
         String version = request.query().get("versionId", "");
         return RequestTarget.of(
-                sendersTenant, bucket, Bytes.of(UriEncoding.decode(key, false)), version.isEmpty() ? null : version);
+                sendersTenant, bucket, Bytes.of(RequestText.decode(key, false)), version.isEmpty() ? null : version);
     }
 
     /** Moves a target that was parsed before the authentication to the sender's tenant, unless it names a tenant. */

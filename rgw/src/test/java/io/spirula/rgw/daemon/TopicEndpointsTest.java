@@ -3,8 +3,8 @@ package io.spirula.rgw.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.rgw.gateway.UserSettingNames;
-import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.notification.EndpointNotAllowedException;
 import io.spirula.rgw.notification.NotificationEventQueue;
 import io.spirula.rgw.notification.Topic;

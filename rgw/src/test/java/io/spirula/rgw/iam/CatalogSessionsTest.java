@@ -5,7 +5,7 @@ import static io.spirula.rgw.iam.IamFixture.policy;
 import static io.spirula.rgw.iam.IamFixture.trust;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.rgw.message.UriEncoding;
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.s3.S3Fixture.Answer;
 import io.spirula.rgw.xml.XmlElement;

@@ -3,7 +3,7 @@ package io.spirula.rgw.iam;
 import static io.spirula.rgw.iam.IamFixture.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.rgw.message.UriEncoding;
+import io.spirula.rgw.message.RequestText;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.List;
 import java.util.stream.Stream;
@@ -77,7 +77,7 @@ class CustomerPolicyTest {
                 .containsExactly("v6", "v4", "v3", "v2", "v1");
         XmlElement version = iam.run("root1", "GetPolicyVersion", "PolicyArn", arn, "VersionId", "v6")
                 .path("PolicyVersion");
-        assertThat(UriEncoding.decode(version.required("Document"), true)).isEqualTo(LISTS);
+        assertThat(RequestText.decode(version.required("Document"), true)).isEqualTo(LISTS);
     }
 
     @Test

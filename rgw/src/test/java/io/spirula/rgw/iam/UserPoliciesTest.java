@@ -4,7 +4,7 @@ import static io.spirula.rgw.iam.IamFixture.child;
 import static io.spirula.rgw.iam.IamFixture.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.rgw.message.UriEncoding;
+import io.spirula.rgw.message.RequestText;
 import io.spirula.rgw.s3.S3Fixture.Answer;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.stream.Stream;
@@ -46,7 +46,7 @@ class UserPoliciesTest {
         iam.run("alice", "PutUserPolicy", "UserName", "bob", "PolicyName", "p1", "PolicyDocument", document);
 
         XmlElement got = iam.run("alice", "GetUserPolicy", "UserName", "bob", "PolicyName", "p2");
-        assertThat(UriEncoding.decode(got.required("PolicyDocument"), true)).isEqualTo(document);
+        assertThat(RequestText.decode(got.required("PolicyDocument"), true)).isEqualTo(document);
         assertThat(got.required("UserName")).isEqualTo("bob");
 
         XmlElement first = iam.run("alice", "ListUserPolicies", "UserName", "bob", "MaxItems", "1");

@@ -3,8 +3,8 @@ package io.spirula.rgw.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.aws.Hmac;
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.rgw.gateway.UserSettingNames;
-import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.s3.object.HttpTime;
 import java.time.Duration;
 import java.util.Base64;

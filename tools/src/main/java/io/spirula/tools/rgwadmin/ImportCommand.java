@@ -2,7 +2,7 @@ package io.spirula.tools.rgwadmin;
 
 import io.spirula.common.aws.AwsCredentials;
 import io.spirula.common.aws.AwsRequestSigner;
-import io.spirula.common.aws.EndpointUrl;
+import io.spirula.common.http.client.UrlAuthority;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.RgwConf;
 import io.spirula.common.env.Futures;
@@ -49,9 +49,9 @@ final class ImportCommand {
     static void run(AdminInvocation session) {
         long timeout = session.parameters().duration("timeout-sec", Duration.ofSeconds(1), 60);
         SourceServer source = new SourceServer(
-                EndpointUrl.parse(session.required("url"))
+                UrlAuthority.endpoint(session.required("url"))
                         .orElseThrow(
-                                () -> CommandFailed.invalid("ERROR: --url must have the form " + EndpointUrl.FORM)),
+                                () -> CommandFailed.invalid("ERROR: --url must have the form " + UrlAuthority.ENDPOINT_FORM)),
                 signer(session),
                 Duration.ofSeconds(inRange("timeout-sec", timeout, 86_400)),
                 session.config().get(RgwConf.RGW_VERIFY_SSL));

@@ -3,7 +3,7 @@ package io.spirula.tools.rgwadmin;
 import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.aws.AwsCredentials;
-import io.spirula.common.aws.EndpointUrl;
+import io.spirula.common.http.client.UrlAuthority;
 import io.spirula.common.env.Futures;
 import io.spirula.common.env.TextFile;
 import io.spirula.common.format.Formatter;
@@ -93,9 +93,8 @@ final class ReplicationTargetCommands {
                 old != null ? old : new ReplicationTarget(name(session), "", "", "", "", List.of(), "", false, false);
         String url = !session.has("url")
                 ? base.url()
-                : EndpointUrl.parse(session.text("url"))
-                        .filter(parsed -> UrlAuthority.parse(parsed.getRawAuthority()) != null)
-                        .orElseThrow(() -> CommandFailed.invalid("ERROR: --url must have the form " + EndpointUrl.FORM))
+                : UrlAuthority.endpoint(session.text("url"))
+                        .orElseThrow(() -> CommandFailed.invalid("ERROR: --url must have the form " + UrlAuthority.ENDPOINT_FORM))
                         .toString();
         boolean readsKeys = old == null || session.parameters().isOn("replace-keys");
         AwsCredentials keys =

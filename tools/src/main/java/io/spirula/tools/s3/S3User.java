@@ -1,5 +1,6 @@
 package io.spirula.tools.s3;
 
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.common.aws.AwsCredentials;
 import io.spirula.common.aws.AwsRequestSigner;
 import io.spirula.common.encoding.Bytes;
@@ -14,7 +15,6 @@ import io.spirula.common.s3.S3Transport;
 import io.spirula.common.stream.ByteAccumulator;
 import io.spirula.common.stream.ByteSource;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
-import io.spirula.rgw.message.UriEncoding;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;

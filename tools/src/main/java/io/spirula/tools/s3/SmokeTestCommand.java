@@ -1,6 +1,7 @@
 package io.spirula.tools.s3;
 
-import io.spirula.common.aws.EndpointUrl;
+import io.spirula.common.http.client.UrlAuthority;
+
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.ConfigValueParser;
 import io.spirula.common.encoding.Bytes;
@@ -75,9 +76,9 @@ public final class SmokeTestCommand implements Callable<Integer> {
     }
 
     private static URI url(String text) {
-        return EndpointUrl.parse(text)
+        return UrlAuthority.endpoint(text)
                 .filter(url -> url.getHost() != null)
-                .orElseThrow(() -> new ConfigException("'" + text + "' is not " + EndpointUrl.FORM));
+                .orElseThrow(() -> new ConfigException("'" + text + "' is not " + UrlAuthority.ENDPOINT_FORM));
     }
 
     private static void await(ClientTls tls, URI page, Duration patience) throws IOException {

@@ -1,5 +1,6 @@
 package io.spirula.tools.s3import;
 
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.s3.S3ClientException;
 import io.spirula.common.stream.AsyncLoop;
@@ -17,7 +18,6 @@ import io.spirula.rgw.lifecycle.LifecycleConfiguration;
 import io.spirula.rgw.lifecycle.LifecycleWorker;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.operation.AccessRules;
 import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.operation.DefaultOwnership;

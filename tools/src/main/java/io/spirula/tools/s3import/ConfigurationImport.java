@@ -1,5 +1,6 @@
 package io.spirula.tools.s3import;
 
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.common.aws.Hmac;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.http.message.Headers;
@@ -16,7 +17,6 @@ import io.spirula.rgw.message.BufferedBody;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.minio.MinioPolicy;
 import io.spirula.rgw.operation.AccessRules;
 import io.spirula.rgw.operation.Authorizer;

@@ -1,10 +1,10 @@
 package io.spirula.tools.s3import;
 
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.common.s3.S3ClientException;
 import io.spirula.osd.store.StoreException;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.xml.XmlElement;
 import java.io.PrintStream;

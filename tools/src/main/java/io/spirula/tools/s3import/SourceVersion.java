@@ -1,8 +1,8 @@
 package io.spirula.tools.s3import;
 
 import io.spirula.common.aws.Hmac;
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.operation.XmlResponses;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.http.message.Headers;
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.it.support.Tier;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.crypt.EncryptAllRecord;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.keyring.KeyRing;
-import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.xml.XmlElement;
 import io.spirula.tools.rgwadmin.TestGateway.Reply;

@@ -2,6 +2,7 @@ package io.spirula.common.value;
 
 import io.spirula.common.types.IpNetwork;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 
 /**
  * A host name or IP address with a port: {@code name}, {@code 10.0.0.1:80}, {@code [::1]:80} or {@code ::1}.
@@ -33,6 +34,19 @@ public record HostPort(String host, int port) {
             throw new InvalidValueException(text, "has no port from 0 to " + PORT_MAX + " after its colon");
         }
         return new HostPort(host, hasPort ? Integer.parseInt(port) : defaultPort);
+    }
+
+    /**
+     * Returns the address on which a server listens. {@code ::} means all addresses, also on hosts without IPv6.
+     *
+     * @throws InvalidValueException unless {@code host} is an IP address without a port
+     */
+    public static InetSocketAddress listening(String host, int port) {
+        HostPort given = parse(host, -1);
+        if (given.port >= 0) {
+            throw new InvalidValueException(host, "has a port: write only the IP address");
+        }
+        return given.host.equals("::") ? new InetSocketAddress(port) : new InetSocketAddress(given.address(), port);
     }
 
     /** Returns whether a text is a number from 0 to 65535. */

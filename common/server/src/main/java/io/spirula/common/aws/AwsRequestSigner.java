@@ -1,26 +1,19 @@
 package io.spirula.common.aws;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static io.spirula.common.http.message.UriEncoding.encode;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.net.URI;
-import java.net.URLDecoder;
-import java.net.URLEncoder;
-import java.nio.charset.Charset;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,9 +30,9 @@ public final class AwsRequestSigner {
     /** The longest validity of a presigned URL. */
     public static final Duration VALIDITY_MAX = Duration.ofDays(7);
 
-    private static final DateTimeFormatter TIME =
+    /** The format of the signed time, such as 20130524T000000Z. */
+    public static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
-    private static final Pattern BLANKS = Pattern.compile("\\s+");
 
     private record DailyKey(String scope, byte[] key) {}
 
@@ -98,9 +91,9 @@ public final class AwsRequestSigner {
         String time = TIME.format(now);
         String token = credentials.sessionToken();
         URI unsigned = URI.create(uri + (uri.getRawQuery() == null ? "?" : "&") + "X-Amz-Algorithm=" + ALGORITHM
-                + "&X-Amz-Credential=" + encode(credentials.accessKey() + "/" + scope(time), UTF_8)
+                + "&X-Amz-Credential=" + encode(credentials.accessKey() + "/" + scope(time))
                 + "&X-Amz-Date=" + time + "&X-Amz-Expires=" + validity.toSeconds() + "&X-Amz-SignedHeaders=host"
-                + (token == null ? "" : "&X-Amz-Security-Token=" + encode(token, UTF_8)));
+                + (token == null ? "" : "&X-Amz-Security-Token=" + encode(token)));
         String signature = signature(method, unsigned, new TreeMap<>(Map.of("host", host(uri))), time);
         return URI.create(unsigned + "&X-Amz-Signature=" + signature);
     }
@@ -127,44 +120,26 @@ public final class AwsRequestSigner {
 
     private String signature(String method, URI uri, SortedMap<String, String> headers, String time) {
         String path = uri.getRawPath().isEmpty() ? "/" : uri.getRawPath();
-        StringBuilder canonical = new StringBuilder(512).append(method).append('\n');
-        canonical.append(normal(path.replace("+", "%2B")).replace("%2F", "/")).append('\n');
-        canonical.append(canonicalQuery(uri)).append('\n');
-        headers.forEach((name, value) ->
-                canonical.append(name + ":" + BLANKS.matcher(value.strip()).replaceAll(" ") + "\n"));
-        canonical.append('\n').append(String.join(";", headers.keySet())).append('\n');
-        canonical.append(headers.getOrDefault(PAYLOAD_HEADER, UNSIGNED_PAYLOAD));
+        String query = Objects.requireNonNullElse(uri.getRawQuery(), "");
+        String canonical = new CanonicalRequest(
+                        method,
+                        path,
+                        query,
+                        false,
+                        headers.keySet(),
+                        headers.getOrDefault(PAYLOAD_HEADER, UNSIGNED_PAYLOAD))
+                .text(name -> List.of(headers.get(name)));
         String scope = scope(time);
         DailyKey daily = latest;
         if (daily == null || !daily.scope.equals(scope)) {
             daily = new DailyKey(scope, signingKey(credentials.secretKey(), scope));
             latest = daily;
         }
-        String hash = Hmac.hash(canonical.toString());
-        return Hmac.hex(Hmac.sha256(daily.key, String.join("\n", ALGORITHM, time, scope, hash)));
+        return Hmac.hex(Hmac.sha256(daily.key, stringToSign(time, scope, canonical)));
     }
 
-    private static String canonicalQuery(URI uri) {
-        return Arrays.stream(Objects.requireNonNullElse(uri.getRawQuery(), "").split("&"))
-                .filter(parameter -> !parameter.isEmpty())
-                .map(parameter -> parameter.split("=", 2))
-                .map(pair -> List.of(normal(pair[0]), pair.length == 1 ? "" : normal(pair[1])))
-                .sorted(Comparator.<List<String>, String>comparing(List::getFirst)
-                        .thenComparing(List::getLast))
-                .map(pair -> String.join("=", pair))
-                .collect(Collectors.joining("&"));
-    }
-
-    /** Encodes the same bytes again, in the one form that is signed. */
-    private static String normal(String encoded) {
-        return encode(URLDecoder.decode(encoded, ISO_8859_1), ISO_8859_1);
-    }
-
-    /** Percent-encodes all bytes of a text but letters, digits and {@code - . _ ~}. */
-    public static String encode(String text, Charset charset) {
-        return URLEncoder.encode(text, charset)
-                .replace("+", "%20")
-                .replace("*", "%2A")
-                .replace("%7E", "~");
+    /** Returns the text whose HMAC is the signature of a {@link CanonicalRequest}. */
+    public static String stringToSign(String time, String scope, String canonicalRequest) {
+        return ALGORITHM + "\n" + time + "\n" + scope + "\n" + Hmac.hash(canonicalRequest);
     }
 }

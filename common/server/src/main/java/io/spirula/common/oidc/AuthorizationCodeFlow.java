@@ -1,8 +1,8 @@
 package io.spirula.common.oidc;
 
-import io.spirula.common.aws.AwsRequestSigner;
 import io.spirula.common.aws.Hmac;
 import io.spirula.common.env.Clock;
+import io.spirula.common.http.message.UriEncoding;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -142,8 +142,7 @@ public final class AuthorizationCodeFlow {
         Map<String, String> headers = new TreeMap<>();
         if (!client.clientSecret().isEmpty() && metadata.takesBasic()) {
             fields.remove("client_id"); // Okta takes it for a second way to authenticate, and refuses.
-            String login = AwsRequestSigner.encode(client.clientId(), StandardCharsets.UTF_8) + ":"
-                    + AwsRequestSigner.encode(client.clientSecret(), StandardCharsets.UTF_8);
+            String login = UriEncoding.encode(client.clientId()) + ":" + UriEncoding.encode(client.clientSecret());
             headers.put(
                     "Authorization",
                     "Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8)));
@@ -177,7 +176,7 @@ public final class AuthorizationCodeFlow {
 
     private static String form(Map<String, String> fields) {
         return fields.entrySet().stream()
-                .map(field -> field.getKey() + "=" + AwsRequestSigner.encode(field.getValue(), StandardCharsets.UTF_8))
+                .map(field -> field.getKey() + "=" + UriEncoding.encode(field.getValue()))
                 .sorted()
                 .collect(Collectors.joining("&"));
     }

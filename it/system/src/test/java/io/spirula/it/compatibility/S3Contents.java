@@ -2,7 +2,7 @@ package io.spirula.it.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.rgw.message.UriEncoding;
+import io.spirula.common.http.message.UriEncoding;
 import java.net.http.HttpResponse;
 import java.util.Base64;
 import java.util.List;

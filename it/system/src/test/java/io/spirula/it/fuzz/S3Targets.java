@@ -2,9 +2,9 @@ package io.spirula.it.fuzz;
 
 import io.spirula.common.aws.Hmac;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.ArrayList;

@@ -3,9 +3,9 @@ package io.spirula.it.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.it.support.Tier;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
-import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;

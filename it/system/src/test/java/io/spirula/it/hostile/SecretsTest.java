@@ -1,5 +1,6 @@
 package io.spirula.it.hostile;
 
+import io.spirula.common.http.message.UriEncoding;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,7 +17,6 @@ import io.spirula.it.interop.VstartCluster;
 import io.spirula.it.support.Tier;
 import io.spirula.it.tier.SystemTest;
 import io.spirula.librados.Rados;
-import io.spirula.rgw.message.UriEncoding;
 import io.spirula.testing.rados.FreePorts;
 import java.io.IOException;
 import java.math.BigInteger;

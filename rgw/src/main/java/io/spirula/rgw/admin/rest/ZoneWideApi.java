@@ -12,8 +12,8 @@ import io.spirula.rgw.admin.SyncStatusDocument;
 import io.spirula.rgw.admin.UsageDocument;
 import io.spirula.rgw.admin.ZoneDocument;
 import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.message.RequestText;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.replication.ReplicationStatus;
 import io.spirula.rgw.usage.UsageFilter;
 import io.spirula.rgw.zone.RealmMembership;
@@ -126,7 +126,7 @@ final class ZoneWideApi {
         List<String> path = call.path();
         MetadataAdmin metadata = new MetadataAdmin(call.gateway());
         Formatter out = call.formatter();
-        String section = path.size() < 2 ? "" : UriEncoding.decode(path.get(1), false);
+        String section = path.size() < 2 ? "" : RequestText.decode(path.get(1), false);
         if (call.has("key")) {
             return metadata.write(section + ":" + call.parameters().text("key"), out)
                     .thenApply(x -> call.respond(out));

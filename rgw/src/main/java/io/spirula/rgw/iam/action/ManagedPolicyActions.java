@@ -1,10 +1,10 @@
 package io.spirula.rgw.iam.action;
 
 import io.spirula.common.http.message.Response;
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.rgw.iam.CustomerPolicy;
 import io.spirula.rgw.iam.ManagedPolicy;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.xml.XmlWriter;

@@ -2,12 +2,12 @@ package io.spirula.rgw.iam.action;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.http.message.Response;
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.IdentityPolicies;
 import io.spirula.rgw.iam.ManagedPolicy;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.PolicyDocument;
 import java.util.List;

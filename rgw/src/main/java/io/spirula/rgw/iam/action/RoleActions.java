@@ -1,12 +1,12 @@
 package io.spirula.rgw.iam.action;
 
 import io.spirula.common.http.message.Response;
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.AccountRegistry;
 import io.spirula.rgw.iam.IdentityPolicies;
 import io.spirula.rgw.iam.Role;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.operation.DeclaredRights;
 import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.policy.Action;

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.common.s3.S3ClientException;
 import io.spirula.common.s3.S3Transport;
 import io.spirula.common.stream.AsyncLoop;
@@ -14,7 +15,6 @@ import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.UploadedPart;
-import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.message.VersionReplacedException;
 import io.spirula.rgw.replication.CopyRecord;
 import io.spirula.rgw.replication.ReplicationRule;

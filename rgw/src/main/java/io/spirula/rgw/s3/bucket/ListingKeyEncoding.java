@@ -1,9 +1,9 @@
 package io.spirula.rgw.s3.bucket;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.List;
 

@@ -2,10 +2,10 @@ package io.spirula.rgw.s3.notification;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.http.message.Response;
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.notification.NotificationRule;
 import io.spirula.rgw.notification.TopicRegistry;
 import io.spirula.rgw.operation.BucketXmlConfiguration;

@@ -1,9 +1,9 @@
 package io.spirula.rgw.s3.website;
 
 import io.spirula.common.http.message.Response;
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.xml.XmlElement;
 import org.jspecify.annotations.Nullable;
 

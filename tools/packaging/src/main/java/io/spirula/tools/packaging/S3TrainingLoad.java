@@ -1,12 +1,12 @@
 package io.spirula.tools.packaging;
 
+import io.spirula.rgw.message.RequestText;
 import static io.spirula.tools.s3.S3User.PAYLOAD;
 import static io.spirula.tools.s3.S3User.UNSIGNED;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.http.client.ClientTls;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
-import io.spirula.rgw.message.UriEncoding;
 import io.spirula.tools.s3.S3User;
 import java.io.IOException;
 import java.net.URI;
@@ -118,7 +118,7 @@ record S3TrainingLoad(S3User client) {
             if (query.containsKey("list-type")) {
                 query.put("continuation-token", last(page, "NextContinuationToken"));
             } else {
-                query.put("marker", UriEncoding.decode(last(page, "Key"), false));
+                query.put("marker", RequestText.decode(last(page, "Key"), false));
             }
         }
     }

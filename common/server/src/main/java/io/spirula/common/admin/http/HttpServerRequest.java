@@ -2,8 +2,8 @@ package io.spirula.common.admin.http;
 
 import io.spirula.common.http.GuessableSecrets;
 import io.spirula.common.http.message.Headers;
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.common.stream.ByteSource;
-import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,17 +56,16 @@ public record HttpServerRequest(
      */
     public static Map<String, String> parameters(String query) {
         Map<String, String> values = new LinkedHashMap<>();
-        for (String pair : query.isEmpty() ? new String[0] : query.split("&")) {
-            int equals = pair.indexOf('=');
-            try {
-                values.put(
-                        URLDecoder.decode(equals < 0 ? pair : pair.substring(0, equals), StandardCharsets.UTF_8),
-                        equals < 0 ? "" : URLDecoder.decode(pair.substring(equals + 1), StandardCharsets.UTF_8));
-            } catch (IllegalArgumentException e) {
-                throw ApiError.badRequest("the query is not correctly encoded");
-            }
+        try {
+            UriEncoding.forEachParameter(query, (name, value) -> values.put(decode(name, true), decode(value, true)));
+        } catch (IllegalArgumentException e) {
+            throw ApiError.badRequest("the query is not correctly encoded");
         }
         return values;
+    }
+
+    private static String decode(String text, boolean plusIsSpace) {
+        return new String(UriEncoding.decoded(text, plusIsSpace), StandardCharsets.UTF_8);
     }
 
     /**
@@ -94,7 +93,7 @@ public record HttpServerRequest(
     /** Returns the decoded segments of the path, which may contain slashes. The first one is empty. */
     public List<String> segments() {
         return Stream.of(rawPath.split("/", -1))
-                .map(segment -> URLDecoder.decode(segment.replace("+", "%2B"), StandardCharsets.UTF_8))
+                .map(segment -> decode(segment, false))
                 .toList();
     }
 

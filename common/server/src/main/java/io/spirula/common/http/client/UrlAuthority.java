@@ -2,6 +2,8 @@ package io.spirula.common.http.client;
 
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param port the port, or -1
  */
 public record UrlAuthority(@Nullable String login, String host, int port) {
+    /** The URLs that {@link #endpoint} accepts, for error messages. */
+    public static final String ENDPOINT_FORM = "http://HOST[:PORT] or https://HOST[:PORT]";
+
     private static final int MAX_PORT = 65_535;
 
     /** Parses an authority as {@link URI#getRawAuthority} returns it. Returns null if it is missing or malformed. */
@@ -32,6 +37,13 @@ public record UrlAuthority(@Nullable String login, String host, int port) {
         } catch (URISyntaxException e) {
             return null;
         }
+    }
+
+    /** Returns a server's URL in lower case and without a final slash, if it has the {@link #ENDPOINT_FORM}. */
+    public static Optional<URI> endpoint(String text) {
+        String url = text.replaceFirst("/$", "").toLowerCase(Locale.ROOT);
+        boolean isValid = url.matches("https?://[^/?#@]+") && parse(url.substring(url.indexOf("//") + 2)) != null;
+        return isValid ? Optional.of(URI.create(url)) : Optional.empty();
     }
 
     public int portOr(int byDefault) {

@@ -1,11 +1,9 @@
-package io.spirula.rgw.message;
+package io.spirula.common.http.message;
 
 import io.spirula.common.encoding.Bytes;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.function.Supplier;
+import java.util.function.BiConsumer;
 
 /** Percent encoding of URIs, as RFC 3986 defines it and as signatures need it. */
 public final class UriEncoding {
@@ -63,32 +61,14 @@ public final class UriEncoding {
         return out.toString();
     }
 
-    /**
-     * Decodes percent encoding.
-     *
-     * @param plusIsSpace whether a plus sign stands for a space, as it does in queries
-     * @throws S3Exception with InvalidURI if an escape is malformed, or the bytes are no UTF-8
-     */
-    public static String decode(String text, boolean plusIsSpace) {
-        if (text.indexOf('%') < 0 && (!plusIsSpace || text.indexOf('+') < 0)) {
-            return text;
-        }
-        return utf8(decoded(text, plusIsSpace), S3Error.INVALID_URI::exception);
-    }
-
-    /**
-     * Decodes UTF-8 strictly, because replacing invalid bytes would make different names equal.
-     *
-     * @throws S3Exception the one that {@code error} supplies, if the bytes are not valid UTF-8
-     */
-    public static String utf8(byte[] bytes, Supplier<S3Exception> error) {
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString();
-        } catch (CharacterCodingException e) {
-            throw error.get();
+    /** Passes the names and values of a query or a form, still encoded. A missing value is empty. */
+    public static void forEachParameter(String query, BiConsumer<String, String> action) {
+        for (String part : query.split("&")) {
+            if (!part.isEmpty()) {
+                int equals = part.indexOf('=');
+                action.accept(
+                        equals < 0 ? part : part.substring(0, equals), equals < 0 ? "" : part.substring(equals + 1));
+            }
         }
     }
 
@@ -119,14 +99,22 @@ public final class UriEncoding {
         return normal(encoded, false);
     }
 
-    private static byte[] decoded(String text, boolean plusIsSpace) {
+    /**
+     * Returns the bytes that a text stands for.
+     *
+     * @param plusIsSpace whether a plus sign stands for a space, as it does in queries
+     * @throws IllegalArgumentException if an escape is malformed
+     */
+    public static byte[] decoded(String text, boolean plusIsSpace) {
         byte[] in = text.getBytes(StandardCharsets.UTF_8);
         int length = 0;
         for (int i = 0; i < in.length; i++) {
             if (in[i] == '%') {
                 int high = i + 2 < in.length ? Character.digit(in[i + 1], 16) : -1;
                 int low = i + 2 < in.length ? Character.digit(in[i + 2], 16) : -1;
-                S3Error.INVALID_URI.throwIf(high < 0 || low < 0);
+                if (high < 0 || low < 0) {
+                    throw new IllegalArgumentException("a percent sign must be followed by two hexadecimal digits");
+                }
                 in[length++] = (byte) (high << 4 | low);
                 i += 2;
             } else {
