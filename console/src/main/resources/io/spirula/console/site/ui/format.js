@@ -14,11 +14,14 @@ export function exactBytes(size) {
   return `${size / 1024 ** unit} ${UNITS[unit]}`;
 }
 
-/** Parses a size such as '10 GiB' or '1.5T'. As in Ceph, all units are powers of 1024. Only 0 needs none. */
+/**
+ * Parses a size such as '10 GiB' or '1.5T' as the class Sizes does on servers, because the APIs take numbers. As in
+ * Ceph, all units are powers of 1024. Only 0 needs none.
+ */
 export function parseBytes(text) {
-  const [, number, prefix, suffix] = /^\s*(\d+(?:\.\d+)?)\s*(?:([KMGTP])I?)?(B?)\s*$/.exec(text.toUpperCase()) ?? [];
-  const size = Math.round(number * 1024 ** 'BKMGTP'.indexOf(prefix ?? 'B'));
-  if (!Number.isSafeInteger(size)) {
+  const [, number, prefix, suffix] = /^\s*(\d*\.?\d+)\s*(?:([KMGTP])I?)?(B?)\s*$/.exec(text.toUpperCase()) ?? [];
+  const size = prefix ? Math.trunc(number * 1024 ** 'BKMGTP'.indexOf(prefix)) : Number(number);
+  if ((!Number.isSafeInteger(size) && (prefix || suffix || !number)) || (size === 0 && number > 0)) {
     throw new Error(`"${text}" is not a size. Write a number and a unit, such as 10 GiB.`);
   }
   if (!prefix && !suffix && Number(number) !== 0) {
