@@ -1,7 +1,5 @@
 package io.spirula.console;
 
-import io.spirula.common.stream.ByteAccumulator;
-import io.spirula.common.stream.ByteSource;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,15 +12,14 @@ import io.spirula.common.env.Clock;
 import io.spirula.common.env.ManualReactor;
 import io.spirula.common.http.client.ClientTls;
 import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.common.stream.ByteAccumulator;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.console.forward.ActiveConsole;
 import io.spirula.console.forward.ConsoleForwarder;
 import io.spirula.console.forward.ForwardedRequests;
 import io.spirula.console.s3.ProxyRoute;
 import io.spirula.it.support.Tier;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -31,6 +28,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.security.cert.Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +46,7 @@ class ConsoleForwarderTest {
 
     private BlockingHttpPort manager;
     private InetSocketAddress address;
+    private Certificate shown;
     private HttpClient client;
 
     /** Describes a request, or returns the body of an upload. */
@@ -60,10 +59,14 @@ class ConsoleForwarderTest {
         @Override
         public HttpServerResponse handle(HttpServerRequest request) {
             ByteSource upload = request.stream();
-if (upload != null) {
-return new HttpServerResponse(200, Map.of(), new byte[0], ByteSource.of(ByteAccumulator.all(upload, size -> {}).join()));
-}
-String text = String.join(
+            if (upload != null) {
+                return new HttpServerResponse(
+                        200,
+                        Map.of(),
+                        new byte[0],
+                        ByteSource.of(ByteAccumulator.all(upload, size -> {}).join()));
+            }
+            String text = String.join(
                     " ",
                     request.client(),
                     request.header("Host"),
@@ -103,9 +106,10 @@ String text = String.join(
             throws IOException {
         ConsoleForwarder.yieldPort(address);
         ConsoleForwarder.forward(address, new ActiveConsole(url(target, "/"), secret, certificate), clock);
+        shown = certificate.leaf();
         client = HttpClient.newBuilder()
                 .localAddress(InetAddress.getByName("127.0.0.9"))
-                .sslContext(ClientTls.pinned(certificate.leaf()))
+                .sslContext(ClientTls.unverified())
                 .build();
     }
 
@@ -114,7 +118,11 @@ String text = String.join(
     }
 
     private HttpResponse<String> send(HttpRequest.Builder request) throws IOException, InterruptedException {
-        return client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        HttpResponse<String> answer = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        if (answer.uri().getScheme().equals("https")) {
+            assertThat(answer.sslSession().orElseThrow().getPeerCertificates()).containsExactly(shown);
+        }
+        return answer;
     }
 
     private String get() throws IOException, InterruptedException {

@@ -59,7 +59,7 @@ public final class ConsoleForwarder implements BlockingHttpPort.Handler {
             throws IOException {
         this.target = target;
         this.clock = clock;
-        pinned = ClientTls.of(ClientTls.pinned(target.certificate().leaf()));
+        pinned = ClientTls.pinned(target.certificate().leaf());
         boolean needsTls = target.url().getScheme().equals("https");
         port = BlockingHttpPort.listenWithOptionalTls(address, tls, needsTls ? TlsRedirect.always(this) : this);
     }

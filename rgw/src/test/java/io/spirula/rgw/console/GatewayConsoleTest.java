@@ -76,7 +76,7 @@ class GatewayConsoleTest {
                 .find("other", new Random(1))
                 .join();
         try (HttpClient pinned = HttpClient.newBuilder()
-                .sslContext(ClientTls.pinned(stored.leaf()))
+                .sslContext(ClientTls.pinned(stored.leaf()).context())
                 .build()) {
             var secure = new ConsoleClient(pinned, gateway.url().replace("http:", "https:"), "");
             assertThat(secure.tryLogIn(ConsoleGateway.ACCESS_KEY, ConsoleGateway.SECRET_KEY)

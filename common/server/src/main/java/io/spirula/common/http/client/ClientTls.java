@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.util.Collection;
@@ -29,6 +28,11 @@ public interface ClientTls {
 
     /** Creates the context. May block. */
     SSLContext context() throws GeneralSecurityException, IOException;
+
+    /** Returns whether the certificate must have the host name of the URL. */
+    default boolean checksHostName() {
+        return true;
+    }
 
     static ClientTls of(SSLContext context) {
         record Given(SSLContext context) implements ClientTls {}
@@ -84,14 +88,21 @@ public interface ClientTls {
     }
 
     /** Accepts exactly one certificate, whatever its names and its issuer. The server proves that it has the key. */
-    static SSLContext pinned(Certificate expected) {
-        try {
-            var trust =
-                    FingerprintTrustManagerFactory.builder("SHA-256").fingerprints(Hmac.hash(expected.getEncoded()));
-            return contextOf(null, trust.build().getTrustManagers());
-        } catch (CertificateEncodingException e) {
-            throw new IllegalArgumentException(e);
+    static ClientTls pinned(Certificate certificate) {
+        record Pinned(Certificate expected) implements ClientTls {
+            @Override
+            public SSLContext context() throws GeneralSecurityException {
+                var trust = FingerprintTrustManagerFactory.builder("SHA-256")
+                        .fingerprints(Hmac.hash(expected.getEncoded()));
+                return contextOf(null, trust.build().getTrustManagers());
+            }
+
+            @Override
+            public boolean checksHostName() {
+                return false;
+            }
         }
+        return new Pinned(certificate);
     }
 
     /** Returns a context with the own keys, if any, and with trust managers, or else those of Java. */

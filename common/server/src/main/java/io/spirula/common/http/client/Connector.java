@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SNIHostName;
@@ -202,7 +203,9 @@ final class Connector {
                             route.tls.createSSLEngine(origin.host().replaceAll("[\\[\\]]", ""), origin.port());
                     engine.setUseClientMode(true);
                     SSLParameters parameters = engine.getSSLParameters();
-                    parameters.setEndpointIdentificationAlgorithm("HTTPS");
+                    if (Objects.requireNonNull(origin.tls()).checksHostName()) {
+                        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+                    }
                     if (origin.host()
                             .matches("(?i)[a-z]([a-z0-9-]{0,61}[a-z0-9])?")) { // The JDK sends only names with dots.
                         parameters.setServerNames(List.of(new SNIHostName(origin.host())));
