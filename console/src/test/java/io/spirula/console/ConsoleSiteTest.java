@@ -1,12 +1,10 @@
 package io.spirula.console;
 
-import io.spirula.common.http.message.Headers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.admin.http.HttpServerResponse;
-import java.util.List;
-import java.util.Map;
+import io.spirula.common.http.message.Headers;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 

@@ -1,12 +1,12 @@
 package io.spirula.console;
 
-import io.spirula.common.http.message.Headers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.admin.http.BlockingHttpPort;
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.admin.http.HttpServerResponse;
 import io.spirula.common.env.Clock;
+import io.spirula.common.http.message.Headers;
 import io.spirula.common.oidc.AuthorizationCodeFlow;
 import io.spirula.common.oidc.OidcClientSettings;
 import java.io.IOException;

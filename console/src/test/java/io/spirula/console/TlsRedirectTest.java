@@ -1,14 +1,13 @@
 package io.spirula.console;
 
-import io.spirula.common.http.message.Headers;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.admin.http.HttpServerResponse;
+import io.spirula.common.http.message.Headers;
 import io.spirula.common.types.IpNetwork;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

@@ -1,16 +1,14 @@
 package io.spirula.mgr.dashboard;
 
-import io.spirula.common.http.message.Headers;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.spirula.common.admin.http.ApiError;
 import io.spirula.common.admin.http.CallEffect;
 import io.spirula.common.admin.http.HttpServerRequest;
+import io.spirula.common.http.message.Headers;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -1,18 +1,16 @@
 package io.spirula.rgw.console;
 
-import io.spirula.common.http.message.Headers;
 import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.aws.AwsCredentials;
+import io.spirula.common.http.message.Headers;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.s3.S3ServiceOptions;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.List;
-import java.util.Map;
 import java.util.Random;
 
 /** The logins of a gateway's console, without sockets. */

@@ -1,13 +1,11 @@
 package io.spirula.it.dashboard;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.spirula.common.value.InvalidValueException;
-import io.spirula.common.value.Sizes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.value.InvalidValueException;
+import io.spirula.common.value.Sizes;
 import io.spirula.it.interop.Await;
 import io.spirula.it.support.Tier;
 import io.spirula.it.tier.SystemTest;
@@ -32,6 +30,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Operates the console's cluster pages in Chromium, by keyboard. */
 @SystemTest
@@ -108,21 +108,26 @@ class ClusterConsoleTest {
     }
 
     @ParameterizedTest
-@ValueSource(strings = {"0", "7 B", "4k", "1.7K", ".5G", "1.5T", " 1 GB ", "10 GiB", "2Mi", "3 pib", "1.5", "0.5 B", "0.0001K", "1,5G", "-1G", "1 iB", "1X", "G", ""})
-void aFormReadsASizeAsTheServerDoes(String text) {
-long expected;
-try {
-expected = Sizes.bytes(text);
-} catch (InvalidValueException e) {
-expected = -1;
-}
-String parse = "import('/ui/format.js').then(format => format.parseBytes(%s)).catch(() => -1)";
-assertThat(browser.evaluate(parse.formatted(ConsoleUser.literal(text))).asLong()).isEqualTo(expected);
-}
+    @ValueSource(
+            strings = {
+                "0", "7 B", "4k", "1.7K", ".5G", "1.5T", " 1 GB ", "10 GiB", "2Mi", "3 pib", "1.5", "0.5 B", "0.0001K",
+                "1,5G", "-1G", "1 iB", "1X", "G", ""
+            })
+    void aFormReadsASizeAsTheServerDoes(String text) {
+        long expected;
+        try {
+            expected = Sizes.bytes(text);
+        } catch (InvalidValueException e) {
+            expected = -1;
+        }
+        String parse = "import('/ui/format.js').then(format => format.parseBytes(%s)).catch(() => -1)"
+                .formatted(ConsoleUser.literal(text));
+        assertThat(browser.evaluate(parse).asLong()).isEqualTo(expected);
+    }
 
-@Test
-@Order(1)
-void theOverviewShowsTheFiguresAndWhyAnOsdIsDown() {
+    @Test
+    @Order(1)
+    void theOverviewShowsTheFiguresAndWhyAnOsdIsDown() {
         user.open("/overview");
         user.awaitText("OSDs up\n4 of 4");
         user.awaitText("Objects\n20");

@@ -1,10 +1,10 @@
 package io.spirula.mgr.dashboard;
 
-import io.spirula.common.http.message.Headers;
 import io.spirula.common.admin.http.CallEffect;
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.admin.http.HttpServerResponse;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.Headers;
 import io.spirula.console.ConsoleSite;
 import io.spirula.it.fuzz.FuzzTarget;
 import io.spirula.it.fuzz.TextRequest;
@@ -43,8 +43,8 @@ public final class DashboardTarget {
         return FuzzTarget.ofText(List.of(), seeds, text -> {
             TextRequest request = TextRequest.parse(text);
             Headers headers = new Headers();
-request.headers().forEach((name, values) -> values.forEach(value -> headers.add(name, value)));
-HttpServerResponse response = api.handle(new HttpServerRequest(
+            request.headers().forEach((name, values) -> values.forEach(value -> headers.add(name, value)));
+            HttpServerResponse response = api.handle(new HttpServerRequest(
                     request.method(),
                     request.path().replace("%", "%25"), // The HTTP server refuses malformed escapes.
                     request.query(),

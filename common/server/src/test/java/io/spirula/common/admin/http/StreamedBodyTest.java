@@ -1,25 +1,15 @@
 package io.spirula.common.admin.http;
 
-import io.spirula.common.stream.AbstractByteSource;
-import io.spirula.common.stream.ByteAccumulator;
-import io.spirula.common.encoding.Bytes;
-import io.spirula.common.stream.ByteSource;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.ByteArrayInputStream;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.ByteSource;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.SequenceInputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.SocketTimeoutException;
-import java.nio.ByteBuffer;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -50,10 +40,14 @@ class StreamedBodyTest {
             try (Socket socket = new Socket(LOOPBACK, server.address().getPort())) {
                 socket.getOutputStream()
                         .write("PUT / HTTP/1.1\r\nContent-Length: 9000000000\r\n\r\nabc".getBytes(UTF_8));
-                assertThat(body.get(1, TimeUnit.MINUTES).next().get(1, TimeUnit.MINUTES).utf8())
+                assertThat(body.get(1, TimeUnit.MINUTES)
+                                .next()
+                                .get(1, TimeUnit.MINUTES)
+                                .utf8())
                         .isEqualTo("abc");
             }
-            assertThatThrownBy(() -> body.join().next().get(1, TimeUnit.MINUTES)).hasMessageContaining("incomplete body");
+            assertThatThrownBy(() -> body.join().next().get(1, TimeUnit.MINUTES))
+                    .hasMessageContaining("incomplete body");
         } finally {
             response.complete(HttpServerResponse.of(200, "text/plain", ""));
         }
@@ -63,15 +57,15 @@ class StreamedBodyTest {
     void anEndlessDownloadFollowsItsClientAndIsClosedWhenTheClientLeaves() throws Exception {
         CompletableFuture<Long> readUntilClosed = new CompletableFuture<>();
         ByteSource endless = new ByteSource() {
-private long total;
+            private long total;
 
-@Override
-public CompletableFuture<Bytes> next() {
-total += 50_000;
-return CompletableFuture.completedFuture(Bytes.zeros(50_000));
-}
+            @Override
+            public CompletableFuture<Bytes> next() {
+                total += 50_000;
+                return CompletableFuture.completedFuture(Bytes.zeros(50_000));
+            }
 
-@Override
+            @Override
             public void close() {
                 readUntilClosed.complete(total);
             }
@@ -86,9 +80,11 @@ return CompletableFuture.completedFuture(Bytes.zeros(50_000));
 
     @Test
     void aDownloadWhoseSourceFailsHasNoLastChunk() throws IOException {
-        ByteSource broken = ByteSource.of(Bytes.of("a")).through(next -> next.join().isEmpty() ? CompletableFuture.failedFuture(new IOException("broken")) : next);
-try (BlockingHttpPort server = serving(broken);
-Socket socket = get(server)) {
+        ByteSource broken = ByteSource.of(Bytes.of("a"))
+                .through(next ->
+                        next.join().isEmpty() ? CompletableFuture.failedFuture(new IOException("broken")) : next);
+        try (BlockingHttpPort server = serving(broken);
+                Socket socket = get(server)) {
             assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
                     .endsWith("\r\n\r\n1\r\na\r\n");
         }
@@ -99,18 +95,18 @@ Socket socket = get(server)) {
         CountDownLatch reading = new CountDownLatch(1);
         CountDownLatch closed = new CountDownLatch(1);
         ByteSource silent = new ByteSource() {
-@Override
-public CompletableFuture<Bytes> next() {
-reading.countDown();
-return new CompletableFuture<>();
-}
+            @Override
+            public CompletableFuture<Bytes> next() {
+                reading.countDown();
+                return new CompletableFuture<>();
+            }
 
-@Override
-public void close() {
-closed.countDown();
-}
-};
-try (BlockingHttpPort server = serving(silent)) {
+            @Override
+            public void close() {
+                closed.countDown();
+            }
+        };
+        try (BlockingHttpPort server = serving(silent)) {
             get(server).close();
             assertThat(reading.await(1, TimeUnit.MINUTES)).isTrue();
         }
