@@ -2,10 +2,10 @@ package io.spirula.tools.rgwadmin;
 
 import io.spirula.common.aws.AwsCredentials;
 import io.spirula.common.aws.AwsRequestSigner;
-import io.spirula.common.http.client.UrlAuthority;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.RgwConf;
 import io.spirula.common.env.Futures;
+import io.spirula.common.http.client.UrlAuthority;
 import io.spirula.rgw.daemon.RootKey;
 import io.spirula.rgw.gateway.User;
 import io.spirula.tools.CommandFailed;
@@ -50,8 +50,8 @@ final class ImportCommand {
         long timeout = session.parameters().duration("timeout-sec", Duration.ofSeconds(1), 60);
         SourceServer source = new SourceServer(
                 UrlAuthority.endpoint(session.required("url"))
-                        .orElseThrow(
-                                () -> CommandFailed.invalid("ERROR: --url must have the form " + UrlAuthority.ENDPOINT_FORM)),
+                        .orElseThrow(() ->
+                                CommandFailed.invalid("ERROR: --url must have the form " + UrlAuthority.ENDPOINT_FORM)),
                 signer(session),
                 Duration.ofSeconds(inRange("timeout-sec", timeout, 86_400)),
                 session.config().get(RgwConf.RGW_VERIFY_SSL));

@@ -3,7 +3,6 @@ package io.spirula.tools.rgwadmin;
 import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.aws.AwsCredentials;
-import io.spirula.common.http.client.UrlAuthority;
 import io.spirula.common.env.Futures;
 import io.spirula.common.env.TextFile;
 import io.spirula.common.format.Formatter;
@@ -94,7 +93,8 @@ final class ReplicationTargetCommands {
         String url = !session.has("url")
                 ? base.url()
                 : UrlAuthority.endpoint(session.text("url"))
-                        .orElseThrow(() -> CommandFailed.invalid("ERROR: --url must have the form " + UrlAuthority.ENDPOINT_FORM))
+                        .orElseThrow(() ->
+                                CommandFailed.invalid("ERROR: --url must have the form " + UrlAuthority.ENDPOINT_FORM))
                         .toString();
         boolean readsKeys = old == null || session.parameters().isOn("replace-keys");
         AwsCredentials keys =
