@@ -11,8 +11,11 @@ import java.io.FileOutputStream;
 import java.io.PrintStream;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntFunction;
 
 /** Helper functions that the command-line programs share. */
@@ -73,6 +76,13 @@ public final class ToolSupport {
 
     private static CommandFailed invalid(String text, String problem) {
         return new CommandFailed("The option value '" + text + "' " + problem);
+    }
+
+    /** Blocks until a future completes, with a result or a failure. Returns false if it has not after a time. */
+    public static boolean completesWithin(CompletableFuture<?> future, Duration time) {
+        return future.handle((_, _) -> true)
+                .completeOnTimeout(false, time.toNanos(), TimeUnit.NANOSECONDS)
+                .join();
     }
 
     public static boolean wantsHelp(List<String> words) {

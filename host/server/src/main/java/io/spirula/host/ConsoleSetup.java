@@ -31,6 +31,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -125,7 +126,8 @@ final class ConsoleSetup {
         if (gateway != asked) {
             asked = gateway;
             lookup = gateway.rootKeys().get();
-            Futures.completesWithin(lookup, LOOKUP_TIME);
+            Futures.await(lookup.handle((keys, error) -> true)
+                    .completeOnTimeout(false, LOOKUP_TIME.toMillis(), TimeUnit.MILLISECONDS));
         }
         if (!lookup.isDone()) {
             return;

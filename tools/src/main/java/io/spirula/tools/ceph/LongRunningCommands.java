@@ -1,6 +1,7 @@
 package io.spirula.tools.ceph;
 
 import io.spirula.common.env.Futures;
+import io.spirula.tools.ToolSupport;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +30,7 @@ final class LongRunningCommands {
     static <T> T await(
             CompletableFuture<T> result, Duration interval, Supplier<String> poll, Consumer<String> progress) {
         long began = System.nanoTime();
-        while (!Futures.completesWithin(result, interval)) {
+        while (!ToolSupport.completesWithin(result, interval)) {
             String state = poll.get();
             progress.accept(
                     "after " + Duration.ofNanos(System.nanoTime() - began).toSeconds() + " s: " + state);

@@ -6,9 +6,9 @@ import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.control.DeploymentMetadata;
 import io.spirula.common.env.ClasspathResources;
-import io.spirula.common.env.Futures;
 import io.spirula.common.types.EntityName;
 import io.spirula.tools.CommandFailed;
+import io.spirula.tools.ToolSupport;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
@@ -187,9 +187,9 @@ record DaemonProcess(ClusterDirectory clusterDir, String name, Path bin) {
     private void stop() {
         running().ifPresent(process -> {
             process.destroy();
-            if (!Futures.completesWithin(process.onExit(), STOP_TIMEOUT)) {
+            if (!ToolSupport.completesWithin(process.onExit(), STOP_TIMEOUT)) {
                 process.destroyForcibly();
-                if (!Futures.completesWithin(process.onExit(), Duration.ofSeconds(10))) {
+                if (!ToolSupport.completesWithin(process.onExit(), Duration.ofSeconds(10))) {
                     throw new CommandFailed("process " + process.pid() + " does not end, not even when killed");
                 }
             }

@@ -1,13 +1,11 @@
 package io.spirula.common.env;
 
-import java.time.Duration;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -65,13 +63,6 @@ public final class Futures {
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }
-    }
-
-    /** Blocks until a future completes, with a result or a failure. Returns false if it has not after a time. */
-    public static boolean completesWithin(CompletableFuture<?> future, Duration time) {
-        return future.handle((value, error) -> true)
-                .completeOnTimeout(false, time.toNanos(), TimeUnit.NANOSECONDS)
-                .join();
     }
 
     /** Completes {@code target} with the result or the failure of {@code source}. */

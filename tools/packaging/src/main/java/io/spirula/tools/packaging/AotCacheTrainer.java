@@ -1,8 +1,8 @@
 package io.spirula.tools.packaging;
 
 import io.spirula.common.admin.http.ServerCertificate;
-import io.spirula.common.env.Futures;
 import io.spirula.common.store.DirectoryTreeDeleter;
+import io.spirula.tools.ToolSupport;
 import io.spirula.tools.vstart.FreePorts;
 import java.io.BufferedReader;
 import java.io.Closeable;
@@ -262,7 +262,7 @@ final class AotCacheTrainer {
         var log = ProcessBuilder.Redirect.appendTo(work.resolve(LOG).toFile());
         Process process = prepare(step, recording).redirectOutput(log).start();
         process.getOutputStream().close();
-        if (!Futures.completesWithin(process.onExit(), Duration.ofSeconds(STEP_SECONDS))) {
+        if (!ToolSupport.completesWithin(process.onExit(), Duration.ofSeconds(STEP_SECONDS))) {
             process.destroyForcibly();
             throw new IOException("'" + name + "' has not ended within " + STEP_SECONDS + " s");
         }
