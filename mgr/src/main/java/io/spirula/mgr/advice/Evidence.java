@@ -2,6 +2,7 @@ package io.spirula.mgr.advice;
 
 import io.spirula.common.config.HostName;
 import io.spirula.common.control.DeploymentMetadata;
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.message.mon.LogEntry;
@@ -9,8 +10,6 @@ import io.spirula.common.mgrlink.MonitorStateSnapshot;
 import io.spirula.mgr.crash.CrashModule;
 import io.spirula.mgr.gateway.GatewayReport;
 import io.spirula.mgr.gateway.KnownGateway;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -152,9 +151,6 @@ public record Evidence(
 
     Problem.Fact factOfPool(long id) {
         String name = String.valueOf(map().poolName(id));
-        return new Problem.Fact(
-                "Pool",
-                name,
-                "/pools/" + URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20"));
+        return new Problem.Fact("Pool", name, "/pools/" + UriEncoding.encode(name));
     }
 }

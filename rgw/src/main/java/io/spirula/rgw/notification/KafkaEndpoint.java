@@ -2,10 +2,9 @@ package io.spirula.rgw.notification;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -93,7 +92,7 @@ public record KafkaEndpoint(
 
     private static String decoded(@Nullable String part) {
         try {
-            return URLDecoder.decode(requireNonNullElse(part, "").replace("+", "%2B"), StandardCharsets.UTF_8);
+            return UriEncoding.decode(requireNonNullElse(part, ""), false);
         } catch (IllegalArgumentException e) {
             throw malformedUrl();
         }

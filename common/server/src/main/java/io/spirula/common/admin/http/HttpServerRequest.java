@@ -1,10 +1,11 @@
 package io.spirula.common.admin.http;
 
+import static io.spirula.common.http.message.UriEncoding.decode;
+
 import io.spirula.common.http.GuessableSecrets;
 import io.spirula.common.http.message.Headers;
 import io.spirula.common.http.message.UriEncoding;
 import io.spirula.common.stream.ByteSource;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,10 +63,6 @@ public record HttpServerRequest(
             throw ApiError.badRequest("the query is not correctly encoded");
         }
         return values;
-    }
-
-    private static String decode(String text, boolean plusIsSpace) {
-        return new String(UriEncoding.decoded(text, plusIsSpace), StandardCharsets.UTF_8);
     }
 
     /**

@@ -72,6 +72,11 @@ public final class UriEncoding {
         }
     }
 
+    /** Returns the {@link #decoded} bytes as text, with replacement characters for those that are no UTF-8. */
+    public static String decode(String text, boolean plusIsSpace) {
+        return new String(decoded(text, plusIsSpace), StandardCharsets.UTF_8);
+    }
+
     /** Percent-encodes the non-ASCII bytes of a raw URI, given with one character per received byte. */
     public static String toAscii(String uri) {
         int first = 0;
