@@ -19,7 +19,7 @@ import io.spirula.host.plan.ClusterCommand;
 import io.spirula.mgr.dashboard.account.DashboardUserStore;
 import io.spirula.rgw.daemon.FrontendEndpoint;
 import io.spirula.rgw.daemon.RgwMain;
-import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.storage.User;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;

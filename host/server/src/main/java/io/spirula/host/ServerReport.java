@@ -17,7 +17,7 @@ import io.spirula.host.plan.LayoutPlan;
 import io.spirula.host.plan.PoolPlan;
 import io.spirula.rgw.daemon.RgwMain;
 import io.spirula.rgw.daemon.RootKey;
-import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.storage.User;
 import io.spirula.rgw.store.rados.GatewayPools;
 import java.io.PrintStream;
 import java.nio.file.Path;

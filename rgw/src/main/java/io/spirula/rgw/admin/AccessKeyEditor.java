@@ -1,10 +1,10 @@
 package io.spirula.rgw.admin;
 
 import io.spirula.common.http.GuessableSecrets;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
-import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.User.AccessKey;
-import io.spirula.rgw.gateway.UserSettingNames;
+import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.User;
+import io.spirula.rgw.storage.User.AccessKey;
+import io.spirula.rgw.storage.UserSettingNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

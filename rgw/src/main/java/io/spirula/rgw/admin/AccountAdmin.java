@@ -1,10 +1,10 @@
 package io.spirula.rgw.admin;
 
 import io.spirula.common.format.Formatter;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
-import io.spirula.rgw.gateway.Quota;
-import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.AccountRegistry;
+import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.Quota;
+import io.spirula.rgw.storage.User;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

@@ -2,9 +2,9 @@ package io.spirula.rgw.admin;
 
 import io.spirula.common.format.Formatter;
 import io.spirula.common.format.TimeFormats;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.Quota;
-import io.spirula.rgw.gateway.StorageUsage;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.Quota;
+import io.spirula.rgw.storage.StorageUsage;
 import org.jspecify.annotations.Nullable;
 
 /** Writes what radosgw-admin and the REST API tell about buckets. */

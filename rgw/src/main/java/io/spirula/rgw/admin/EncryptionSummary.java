@@ -1,9 +1,9 @@
 package io.spirula.rgw.admin;
 
-import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.keyring.KeyPurpose;
 import io.spirula.rgw.keyring.KeySet;
 import io.spirula.rgw.keyring.RingKey;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import java.util.ArrayList;
 import java.util.List;
 

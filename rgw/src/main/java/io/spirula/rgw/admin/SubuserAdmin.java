@@ -1,9 +1,9 @@
 package io.spirula.rgw.admin;
 
-import io.spirula.rgw.gateway.GatewayStorageLayer;
-import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.iam.ServiceAccount;
+import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.User;
+import io.spirula.rgw.storage.UserSettingNames;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

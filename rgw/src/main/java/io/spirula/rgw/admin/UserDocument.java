@@ -1,14 +1,14 @@
 package io.spirula.rgw.admin;
 
 import io.spirula.common.format.Formatter;
-import io.spirula.rgw.gateway.Quota;
-import io.spirula.rgw.gateway.StorageUsage;
-import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.iam.AccountRegistry;
 import io.spirula.rgw.iam.ServiceAccount;
 import io.spirula.rgw.policy.OperationMask;
 import io.spirula.rgw.ratelimit.RateLimit;
+import io.spirula.rgw.storage.Quota;
+import io.spirula.rgw.storage.StorageUsage;
+import io.spirula.rgw.storage.User;
+import io.spirula.rgw.storage.UserSettingNames;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;

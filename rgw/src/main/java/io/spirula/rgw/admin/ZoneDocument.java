@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.format.Formatter;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
-import io.spirula.rgw.gateway.Quota;
+import io.spirula.rgw.storage.Quota;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.rados.GatewayPools;
 import io.spirula.rgw.zone.Period;

@@ -1,7 +1,7 @@
 package io.spirula.rgw.auth;
 
 import io.spirula.common.http.GuessableSecrets;
-import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.storage.User;
 import org.jspecify.annotations.Nullable;
 
 /**

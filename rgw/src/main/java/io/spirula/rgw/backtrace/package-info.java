@@ -1,7 +1,7 @@
 /**
  * Backtraces: attributes of blobs that say to which bucket, key and version the data belongs, so that a lost bucket
  * index can be rebuilt. The term is that of CephFS, whose data objects name their file. This package treats versions as
- * opaque bytes, and must not import {@code io.spirula.rgw.gateway}.
+ * opaque bytes, and must not import {@code io.spirula.rgw.storage}.
  *
  * <p>The bucket index is the authority, and no request reads a backtrace. Three rules keep a rebuild from reviving a
  * deleted version or an old ACL, wherever a gateway dies:

@@ -1,7 +1,7 @@
 package io.spirula.rgw.console;
 
 import io.spirula.common.admin.http.ServerCertificate;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

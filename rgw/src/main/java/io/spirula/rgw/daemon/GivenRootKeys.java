@@ -2,8 +2,8 @@ package io.spirula.rgw.daemon;
 
 import static io.spirula.rgw.iam.StsSession.fingerprint;
 
-import io.spirula.rgw.gateway.NamedDocumentStore;
-import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.storage.NamedDocumentStore;
+import io.spirula.rgw.storage.User;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

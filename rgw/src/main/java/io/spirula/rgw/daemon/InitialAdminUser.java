@@ -2,10 +2,10 @@ package io.spirula.rgw.daemon;
 
 import io.spirula.common.config.ConfigException;
 import io.spirula.rgw.admin.UserCaps;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
-import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.iam.SessionEpochs;
+import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.User;
+import io.spirula.rgw.storage.UserSettingNames;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

@@ -2,12 +2,12 @@ package io.spirula.rgw.daemon;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.ReactorLink;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
-import io.spirula.rgw.gateway.MultisiteCallbacks;
-import io.spirula.rgw.gateway.NotificationEventCause;
-import io.spirula.rgw.gateway.ObjectChangeObserver;
-import io.spirula.rgw.gateway.ObjectVersion;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.MultisiteCallbacks;
+import io.spirula.rgw.storage.NotificationEventCause;
+import io.spirula.rgw.storage.ObjectChangeObserver;
+import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.store.RowCompareAndSet;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;

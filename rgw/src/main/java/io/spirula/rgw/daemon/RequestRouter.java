@@ -2,11 +2,11 @@ package io.spirula.rgw.daemon;
 
 import io.spirula.common.http.message.Response;
 import io.spirula.common.stream.ReactorLink;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.http.HttpHandler;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.s3.S3Service;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.sync.MultisiteAgent;
 import java.util.concurrent.CompletableFuture;
 

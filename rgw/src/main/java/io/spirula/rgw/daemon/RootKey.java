@@ -6,7 +6,7 @@ import io.spirula.common.config.ConfigException;
 import io.spirula.common.daemon.ShellSyntax;
 import io.spirula.common.env.TextFile;
 import io.spirula.common.http.GuessableSecrets;
-import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.storage.User;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

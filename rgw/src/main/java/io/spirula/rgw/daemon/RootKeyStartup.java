@@ -1,7 +1,7 @@
 package io.spirula.rgw.daemon;
 
-import io.spirula.rgw.gateway.GatewayStorageLayer;
-import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.User;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.spirula.rgw.iam;
 
-import io.spirula.rgw.gateway.GatewayStorageLayer;
-import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.notification.TopicRegistry;
+import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.User;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.util.List;

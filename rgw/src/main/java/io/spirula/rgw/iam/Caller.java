@@ -1,11 +1,11 @@
 package io.spirula.rgw.iam;
 
-import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.policy.ConditionContext;
 import io.spirula.rgw.policy.Identity;
 import io.spirula.rgw.policy.IdentityWithPolicies;
+import io.spirula.rgw.storage.User;
+import io.spirula.rgw.storage.UserSettingNames;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;

@@ -2,9 +2,9 @@ package io.spirula.rgw.iam;
 
 import io.spirula.rgw.auth.SecretKeyLookup;
 import io.spirula.rgw.auth.UserSecretKey;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
-import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.User;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.spirula.rgw.iam;
 
-import io.spirula.rgw.gateway.GatewayStorageLayer;
-import io.spirula.rgw.gateway.NamedDocumentStore;
-import io.spirula.rgw.gateway.NamedDocumentStore.Edit;
 import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.NamedDocumentStore;
+import io.spirula.rgw.storage.NamedDocumentStore.Edit;
 import io.spirula.rgw.store.ThrottledTable;
 import io.spirula.rgw.stream.UserThrottle;
 import java.util.ArrayList;

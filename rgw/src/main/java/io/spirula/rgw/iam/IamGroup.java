@@ -1,8 +1,8 @@
 package io.spirula.rgw.iam;
 
-import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.policy.Arn;
+import io.spirula.rgw.storage.User;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;

@@ -1,7 +1,7 @@
 package io.spirula.rgw.iam;
 
-import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.storage.User;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.SortedSet;

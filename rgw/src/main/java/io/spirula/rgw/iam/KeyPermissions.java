@@ -1,10 +1,10 @@
 package io.spirula.rgw.iam;
 
-import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.OperationMask;
 import io.spirula.rgw.policy.Permission;
+import io.spirula.rgw.storage.User;
+import io.spirula.rgw.storage.UserSettingNames;
 
 /**
  * The restrictions on an access key: its user's op_mask and, for a subuser's key, the subuser's access level. They

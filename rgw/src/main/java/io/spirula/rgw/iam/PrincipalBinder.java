@@ -1,12 +1,12 @@
 package io.spirula.rgw.iam;
 
 import io.spirula.common.stream.AsyncLoop;
-import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserRegistry;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.policy.PrincipalBindings;
 import io.spirula.rgw.policy.PrincipalName;
+import io.spirula.rgw.storage.User;
+import io.spirula.rgw.storage.UserRegistry;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

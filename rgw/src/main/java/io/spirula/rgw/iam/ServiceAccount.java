@@ -1,7 +1,7 @@
 package io.spirula.rgw.iam;
 
-import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettingNames;
+import io.spirula.rgw.storage.User;
+import io.spirula.rgw.storage.UserSettingNames;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 

@@ -2,10 +2,10 @@ package io.spirula.rgw.iam;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.crypt.DataKey;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.keyring.KeyPurpose;
 import io.spirula.rgw.keyring.RingKey;
 import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.store.StoreException;
 import java.util.Base64;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.spirula.rgw.iam;
 
 import io.spirula.common.aws.Hmac;
 import io.spirula.common.http.message.UriEncoding;
-import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.storage.User;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;

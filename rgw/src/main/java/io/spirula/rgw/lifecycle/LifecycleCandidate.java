@@ -1,7 +1,7 @@
 package io.spirula.rgw.lifecycle;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.gateway.ObjectVersion;
+import io.spirula.rgw.storage.ObjectVersion;
 import java.time.Instant;
 
 /**

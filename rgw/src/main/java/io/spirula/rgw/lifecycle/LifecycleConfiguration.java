@@ -1,10 +1,10 @@
 package io.spirula.rgw.lifecycle;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.MultipartUpload;
-import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.MultipartUpload;
+import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.xml.XmlElement;
 import java.time.Duration;
 import java.time.Instant;

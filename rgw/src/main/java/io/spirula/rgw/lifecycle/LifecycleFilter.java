@@ -1,8 +1,8 @@
 package io.spirula.rgw.lifecycle;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.ArrayList;
 import java.util.HashMap;

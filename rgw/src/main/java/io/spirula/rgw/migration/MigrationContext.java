@@ -4,10 +4,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.AttemptOutcome;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.BucketRegistry;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.repair.RepairProgress;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.BucketRegistry;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.store.rados.RadosStore;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.spirula.rgw.migration;
 
-import io.spirula.rgw.gateway.GatewayStorageLayer;
-import io.spirula.rgw.gateway.NamedDocumentStore;
+import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.NamedDocumentStore;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.StorageClassPlacement.SourceState;
 import io.spirula.rgw.store.StoreException;

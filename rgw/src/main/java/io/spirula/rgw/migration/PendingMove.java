@@ -1,6 +1,6 @@
 package io.spirula.rgw.migration;
 
-import io.spirula.rgw.gateway.BlobRef;
+import io.spirula.rgw.storage.BlobRef;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

@@ -1,9 +1,9 @@
 package io.spirula.rgw.notification;
 
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.policy.Arn;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.ArrayList;
 import java.util.HashMap;

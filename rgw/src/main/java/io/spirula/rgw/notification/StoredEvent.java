@@ -2,7 +2,7 @@ package io.spirula.rgw.notification;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
-import io.spirula.rgw.gateway.ObjectChangeLog;
+import io.spirula.rgw.storage.ObjectChangeLog;
 import java.time.Instant;
 
 /**

@@ -1,10 +1,10 @@
 package io.spirula.rgw.notification;
 
 import io.spirula.common.http.message.UriEncoding;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.policy.Arn;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.TreeMap;

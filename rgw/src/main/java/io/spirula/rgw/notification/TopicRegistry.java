@@ -2,13 +2,13 @@ package io.spirula.rgw.notification;
 
 import io.spirula.common.http.message.UriEncoding;
 import io.spirula.common.stream.AsyncLoop;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.BucketRegistry;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
-import io.spirula.rgw.gateway.NamedDocumentStore;
-import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.policy.Arn;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.BucketRegistry;
+import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.NamedDocumentStore;
+import io.spirula.rgw.storage.User;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,11 +1,11 @@
 package io.spirula.rgw.operation;
 
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
-import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.iam.Caller;
 import io.spirula.rgw.minio.MinioPolicy;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.User;
+import io.spirula.rgw.storage.UserSettingNames;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

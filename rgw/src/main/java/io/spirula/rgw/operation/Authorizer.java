@@ -1,8 +1,6 @@
 package io.spirula.rgw.operation;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.Caller;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
@@ -18,6 +16,8 @@ import io.spirula.rgw.policy.PolicyCache;
 import io.spirula.rgw.policy.PolicyDocument;
 import io.spirula.rgw.policy.PrincipalBindings;
 import io.spirula.rgw.policy.PublicAccessBlock;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.User;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

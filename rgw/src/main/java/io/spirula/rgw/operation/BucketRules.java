@@ -1,6 +1,5 @@
 package io.spirula.rgw.operation;
 
-import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.policy.AccessControlList;
@@ -12,6 +11,7 @@ import io.spirula.rgw.policy.DenialReason;
 import io.spirula.rgw.policy.IdentityWithPolicies;
 import io.spirula.rgw.policy.ObjectOwnership;
 import io.spirula.rgw.policy.PolicyDecision;
+import io.spirula.rgw.storage.ObjectVersion;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;

@@ -2,9 +2,9 @@ package io.spirula.rgw.operation;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.http.message.Response;
-import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.xml.RequestXmlSchema;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.concurrent.CompletableFuture;

@@ -2,14 +2,14 @@ package io.spirula.rgw.operation;
 
 import io.spirula.common.http.message.Headers;
 import io.spirula.rgw.auth.AuthType;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.ConditionContext;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.ObjectVersion;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,10 +1,10 @@
 package io.spirula.rgw.operation;
 
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.BucketRegistry;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.policy.ObjectOwnership;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.BucketRegistry;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;

@@ -2,8 +2,6 @@ package io.spirula.rgw.operation;
 
 import io.spirula.rgw.admin.UserCaps;
 import io.spirula.rgw.auth.AuthType;
-import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.iam.Caller;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
@@ -18,6 +16,8 @@ import io.spirula.rgw.policy.OperationMask;
 import io.spirula.rgw.policy.PolicyDecision;
 import io.spirula.rgw.policy.PolicyDocument;
 import io.spirula.rgw.policy.PrincipalBindings;
+import io.spirula.rgw.storage.User;
+import io.spirula.rgw.storage.UserSettingNames;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.spirula.rgw.operation;
 
-import io.spirula.rgw.gateway.NotificationEventCause;
 import io.spirula.rgw.message.QueryParameters;
+import io.spirula.rgw.storage.NotificationEventCause;
 import java.util.List;
 import java.util.Map;
 

@@ -1,7 +1,7 @@
 package io.spirula.rgw.operation;
 
 import io.spirula.common.stream.AsyncLoop;
-import io.spirula.rgw.gateway.UserRegistry;
+import io.spirula.rgw.storage.UserRegistry;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,12 +1,12 @@
 package io.spirula.rgw.operation;
 
 import io.spirula.common.http.message.Response;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.iam.Caller;
 import io.spirula.rgw.iam.CallerResolver;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.store.CachedTable;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,5 @@
 package io.spirula.rgw.operation;
 
-import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.Role;
 import io.spirula.rgw.notification.Topic;
 import io.spirula.rgw.policy.AccessControlList;
@@ -9,6 +7,8 @@ import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.policy.ConditionContext;
 import io.spirula.rgw.policy.Identity;
+import io.spirula.rgw.storage.ObjectVersion;
+import io.spirula.rgw.storage.User;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -1,9 +1,9 @@
 package io.spirula.rgw.operation;
 
-import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.policy.Action;
+import io.spirula.rgw.storage.ObjectVersion;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

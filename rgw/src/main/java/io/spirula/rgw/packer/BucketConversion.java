@@ -2,10 +2,10 @@ package io.spirula.rgw.packer;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
-import io.spirula.rgw.gateway.BucketIndexEntry;
 import io.spirula.rgw.pack.ConversionProgress;
 import io.spirula.rgw.pack.PackNote;
 import io.spirula.rgw.pack.SmallVersionFormat;
+import io.spirula.rgw.storage.BucketIndexEntry;
 import io.spirula.rgw.store.Table;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,11 +2,11 @@ package io.spirula.rgw.packer;
 
 import io.spirula.common.env.ClockGuard;
 import io.spirula.rgw.backtrace.BlobAddress;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
-import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.pack.PackStore;
 import io.spirula.rgw.pack.PackTask;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import java.time.Duration;

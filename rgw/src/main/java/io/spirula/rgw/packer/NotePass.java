@@ -2,10 +2,10 @@ package io.spirula.rgw.packer;
 
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.backtrace.BlobAddress;
-import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.pack.PackIntake;
 import io.spirula.rgw.pack.PackNote;
 import io.spirula.rgw.pack.PackTask;
+import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.IntactShardScan;
 import io.spirula.rgw.store.RowCompareAndSet;

@@ -4,10 +4,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.rgw.backtrace.Backtrace;
 import io.spirula.rgw.backtrace.BlobAddress;
-import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.pack.PackEntry;
 import io.spirula.rgw.pack.PackState;
 import io.spirula.rgw.pack.PackStore;
+import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.store.StoreException;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.spirula.rgw.packer;
 
 import io.spirula.rgw.backtrace.BlobAddress;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.pack.PackTask;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.store.StoreFormat;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;

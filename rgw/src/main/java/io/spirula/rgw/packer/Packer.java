@@ -4,10 +4,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
-import io.spirula.rgw.gateway.BucketRegistry;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.pack.PackIntake;
 import io.spirula.rgw.pack.PackNote;
+import io.spirula.rgw.storage.BucketRegistry;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.StoreException;
 import java.time.Duration;

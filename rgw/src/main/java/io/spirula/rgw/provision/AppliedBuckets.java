@@ -2,7 +2,7 @@ package io.spirula.rgw.provision;
 
 import io.spirula.common.aws.Hmac;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import java.util.HexFormat;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

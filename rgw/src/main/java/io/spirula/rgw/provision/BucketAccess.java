@@ -1,8 +1,6 @@
 package io.spirula.rgw.provision;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.iam.IamEntityRegistry;
 import io.spirula.rgw.iam.PrincipalBinder;
 import io.spirula.rgw.message.S3Error;
@@ -12,6 +10,8 @@ import io.spirula.rgw.policy.PolicyDocument;
 import io.spirula.rgw.policy.PrincipalBindings;
 import io.spirula.rgw.policy.PrincipalName;
 import io.spirula.rgw.s3.access.BucketPolicy;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;

@@ -1,14 +1,14 @@
 package io.spirula.rgw.provision;
 
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.Quota;
-import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.BucketXmlConfiguration;
 import io.spirula.rgw.s3.bucket.BucketVersioning;
 import io.spirula.rgw.s3.encryption.BucketEncryption;
 import io.spirula.rgw.s3.lock.ObjectLockConfiguration;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.Quota;
+import io.spirula.rgw.storage.User;
+import io.spirula.rgw.storage.Versioning;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package io.spirula.rgw.provision;
 
-import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.storage.Bucket;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;

@@ -1,15 +1,15 @@
 package io.spirula.rgw.provision;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.BucketRegistry;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
-import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.AccessRules;
 import io.spirula.rgw.operation.DefaultOwnership;
 import io.spirula.rgw.s3.bucket.CreateBucket;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.BucketRegistry;
+import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.User;
+import io.spirula.rgw.storage.Versioning;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

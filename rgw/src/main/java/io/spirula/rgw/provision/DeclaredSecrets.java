@@ -2,8 +2,8 @@ package io.spirula.rgw.provision;
 
 import io.spirula.common.http.GuessableSecrets;
 import io.spirula.common.stream.AsyncLoop;
-import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserRegistry;
+import io.spirula.rgw.storage.User;
+import io.spirula.rgw.storage.UserRegistry;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;

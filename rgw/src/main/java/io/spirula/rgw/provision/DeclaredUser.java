@@ -1,12 +1,12 @@
 package io.spirula.rgw.provision;
 
 import io.spirula.common.stream.AsyncLoop;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
-import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserRegistry;
-import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.iam.IdentityPolicies;
 import io.spirula.rgw.iam.SessionEpochs;
+import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.User;
+import io.spirula.rgw.storage.UserRegistry;
+import io.spirula.rgw.storage.UserSettingNames;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

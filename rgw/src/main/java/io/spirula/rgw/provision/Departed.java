@@ -1,7 +1,7 @@
 package io.spirula.rgw.provision;
 
-import io.spirula.rgw.gateway.BucketRegistry;
-import io.spirula.rgw.gateway.UserRegistry;
+import io.spirula.rgw.storage.BucketRegistry;
+import io.spirula.rgw.storage.UserRegistry;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -4,8 +4,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.AttemptOutcome;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.iam.IamJson;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.store.StoreException;
 import java.util.ArrayList;
 import java.util.HashSet;

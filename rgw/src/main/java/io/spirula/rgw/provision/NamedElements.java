@@ -1,12 +1,12 @@
 package io.spirula.rgw.provision;
 
-import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.lifecycle.LifecycleConfiguration;
 import io.spirula.rgw.lifecycle.TransitionMinimumSize;
 import io.spirula.rgw.operation.BucketXmlConfiguration;
 import io.spirula.rgw.s3.cors.Cors;
 import io.spirula.rgw.s3.lifecycle.BucketLifecycle;
 import io.spirula.rgw.s3.tagging.BucketTagging;
+import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.ArrayList;
 import java.util.Comparator;

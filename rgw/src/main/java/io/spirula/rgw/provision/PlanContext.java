@@ -1,8 +1,6 @@
 package io.spirula.rgw.provision;
 
 import io.spirula.rgw.admin.UserAdmin;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
-import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.CustomerPolicy;
 import io.spirula.rgw.iam.IamEntityRegistry;
 import io.spirula.rgw.iam.ManagedPolicy;
@@ -10,6 +8,8 @@ import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.policy.PolicyDocument;
+import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.User;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;

@@ -2,14 +2,14 @@ package io.spirula.rgw.provision;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.iam.IdentityPolicies;
 import io.spirula.rgw.iam.ManagedPolicy;
 import io.spirula.rgw.operation.AccessRules;
 import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.s3.access.BucketPolicy;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.User;
+import io.spirula.rgw.storage.UserSettingNames;
 import java.util.List;
 import java.util.Set;
 

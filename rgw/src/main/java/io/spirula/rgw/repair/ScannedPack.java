@@ -4,11 +4,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.backtrace.BlobAddress;
-import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.pack.PackEntry;
 import io.spirula.rgw.pack.PackNote;
 import io.spirula.rgw.pack.PackState;
 import io.spirula.rgw.pack.PackStore;
+import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.RowCompareAndSet;
 import java.util.List;

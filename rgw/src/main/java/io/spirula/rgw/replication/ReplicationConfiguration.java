@@ -2,10 +2,10 @@ package io.spirula.rgw.replication;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.store.LruMap;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.ObjectAttributeNames;
-import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.ObjectAttributeNames;
+import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.xml.XmlElement;
 import io.spirula.rgw.zone.Period;
 import java.time.Instant;

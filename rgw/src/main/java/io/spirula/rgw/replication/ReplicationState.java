@@ -3,7 +3,7 @@ package io.spirula.rgw.replication;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.gateway.NamedDocumentStore;
+import io.spirula.rgw.storage.NamedDocumentStore;
 import io.spirula.rgw.zone.ZoneJson;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -3,8 +3,8 @@ package io.spirula.rgw.replication;
 import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.format.Formatter;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;

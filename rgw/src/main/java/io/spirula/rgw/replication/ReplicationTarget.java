@@ -4,7 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
-import io.spirula.rgw.gateway.NamedDocumentStore;
+import io.spirula.rgw.storage.NamedDocumentStore;
 import io.spirula.rgw.zone.ZoneJson;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.spirula.rgw.replication;
 
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.rgw.gateway.ObjectVersion;
+import io.spirula.rgw.storage.ObjectVersion;
 import java.time.Instant;
 
 /**

@@ -1,9 +1,9 @@
 package io.spirula.rgw.rotation;
 
 import io.spirula.common.env.Reactor;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.keyring.KeyPurpose;
 import io.spirula.rgw.keyring.KeyRing;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

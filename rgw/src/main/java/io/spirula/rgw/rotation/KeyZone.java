@@ -2,10 +2,10 @@ package io.spirula.rgw.rotation;
 
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.keyring.KeyRing;
 import io.spirula.rgw.keyring.KeySet;
 import io.spirula.rgw.keyring.RingKey;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

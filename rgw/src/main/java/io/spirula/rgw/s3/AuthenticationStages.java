@@ -8,14 +8,14 @@ import io.spirula.rgw.auth.AuthType;
 import io.spirula.rgw.auth.AuthenticatedRequest;
 import io.spirula.rgw.auth.Authenticator;
 import io.spirula.rgw.auth.FormUpload;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.RequestTarget;
 import io.spirula.rgw.s3.cors.Cors;
 import io.spirula.rgw.s3.object.PostObject;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

@@ -3,11 +3,11 @@ package io.spirula.rgw.s3;
 import static java.util.Objects.requireNonNull;
 
 import io.spirula.rgw.auth.AuthenticatedRequest;
-import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.Caller;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.RequestTarget;
+import io.spirula.rgw.storage.User;
 import io.spirula.rgw.store.CachedTable;
 import org.jspecify.annotations.Nullable;
 

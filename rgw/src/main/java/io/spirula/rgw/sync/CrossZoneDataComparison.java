@@ -1,14 +1,14 @@
 package io.spirula.rgw.sync;
 
 import io.spirula.common.stream.AsyncLoop;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.replica.ReplicatedVersionState;
 import io.spirula.rgw.scrub.StoredDataReader;
 import io.spirula.rgw.scrub.StoredDataReader.Outcome;
 import io.spirula.rgw.scrub.StoredDataReader.Range;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.sync.replica.ReplicatedVersionState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

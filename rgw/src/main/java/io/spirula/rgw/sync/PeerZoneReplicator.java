@@ -2,8 +2,8 @@ package io.spirula.rgw.sync;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.replica.SyncLogEntry;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.sync.replica.SyncLogEntry;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.SyncStatus;

@@ -2,13 +2,13 @@ package io.spirula.rgw.sync;
 
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.replica.BucketReplica;
-import io.spirula.rgw.replica.SyncLogEntry;
+import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Summarized;
 import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.sync.replica.BucketReplica;
+import io.spirula.rgw.sync.replica.SyncLogEntry;
 import io.spirula.rgw.zone.SyncBacklog;
 import java.util.ArrayList;
 import java.util.Comparator;

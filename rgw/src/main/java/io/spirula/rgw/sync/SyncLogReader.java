@@ -3,10 +3,10 @@ package io.spirula.rgw.sync;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.stream.AsyncLoop;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.replica.SyncLogEntry;
+import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.sync.replica.SyncLogEntry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;

@@ -4,13 +4,13 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.replica.BucketReplica;
-import io.spirula.rgw.replica.ReplicatedVersionState;
-import io.spirula.rgw.replica.SyncLogEntry;
+import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.Summarized;
+import io.spirula.rgw.sync.replica.BucketReplica;
+import io.spirula.rgw.sync.replica.ReplicatedVersionState;
+import io.spirula.rgw.sync.replica.SyncLogEntry;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

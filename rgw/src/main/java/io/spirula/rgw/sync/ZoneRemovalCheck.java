@@ -3,7 +3,7 @@ package io.spirula.rgw.sync;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.stream.AsyncLoop;
-import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.SyncStatus;

@@ -3,9 +3,9 @@ package io.spirula.rgw.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.rgw.crypt.EncryptionSettings;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
-import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.s3.S3Fixture;
+import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.User;
 import io.spirula.rgw.store.MemoryStore;
 import io.spirula.rgw.store.VirtualReactor;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.spirula.rgw.daemon;
 
-import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.s3.S3Fixture;
+import io.spirula.rgw.storage.User;
 
 /** Gives tests in other packages the root of a standalone gateway. */
 public final class RootFixture {

@@ -4,12 +4,12 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserRegistry;
 import io.spirula.rgw.provision.Declared;
 import io.spirula.rgw.provision.DeclaredSecrets;
 import io.spirula.rgw.provision.ProvisionFile;
 import io.spirula.rgw.s3.S3Fixture;
+import io.spirula.rgw.storage.User;
+import io.spirula.rgw.storage.UserRegistry;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,7 @@ package io.spirula.rgw.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.storage.User;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import io.spirula.common.env.Clock;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.metrics.text.PrometheusTextWriter;
 import io.spirula.rgw.crypt.EncryptionSettings;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.store.MemoryStore;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.SyncLimits;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.http.message.UriEncoding;
-import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.notification.EndpointNotAllowedException;
 import io.spirula.rgw.notification.NotificationEventQueue;
 import io.spirula.rgw.notification.Topic;
 import io.spirula.rgw.notification.TopicRegistry;
 import io.spirula.rgw.s3.S3Fixture;
+import io.spirula.rgw.storage.UserSettingNames;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;

@@ -4,12 +4,12 @@ import static io.spirula.common.mgrlink.GatewayStatusKeys.ANONYMOUS_DENIALS;
 import static io.spirula.common.mgrlink.GatewayStatusKeys.UPLOADERS_OWN_OBJECTS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.BucketRegistry;
 import io.spirula.rgw.operation.AccessRules;
 import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.operation.DefaultOwnership;
 import io.spirula.rgw.s3.S3Fixture;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.BucketRegistry;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;

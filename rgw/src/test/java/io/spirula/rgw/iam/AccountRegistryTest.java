@@ -7,9 +7,9 @@ import static io.spirula.rgw.iam.IamFixture.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.storage.User;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -3,12 +3,12 @@ package io.spirula.rgw.iam;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.aws.Hmac;
-import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.iam.action.AwsQueryProtocol;
 import io.spirula.rgw.operation.GatewayApi;
 import io.spirula.rgw.ratelimit.RateLimit;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.s3.notification.TopicOperations;
+import io.spirula.rgw.storage.UserSettingNames;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;

@@ -3,9 +3,9 @@ package io.spirula.rgw.iam;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.http.message.UriEncoding;
-import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.s3.S3Fixture.Answer;
+import io.spirula.rgw.storage.User;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,12 +6,12 @@ import static io.spirula.rgw.iam.IamFixture.policy;
 import static io.spirula.rgw.iam.IamFixture.trust;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.iam.action.AwsQueryProtocol;
 import io.spirula.rgw.operation.GatewayApi;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.s3.S3Fixture.Answer;
+import io.spirula.rgw.storage.User;
+import io.spirula.rgw.storage.UserSettingNames;
 import io.spirula.rgw.xml.XmlElement;
 import java.time.Duration;
 import java.util.ArrayList;

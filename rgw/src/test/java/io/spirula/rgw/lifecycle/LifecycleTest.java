@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.it.support.Tier;
-import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.s3.S3Fixture.Answer;
+import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.xml.XmlElement;
 import java.time.Duration;

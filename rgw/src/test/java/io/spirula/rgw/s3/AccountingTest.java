@@ -2,10 +2,10 @@ package io.spirula.rgw.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.ratelimit.RateLimit;
 import io.spirula.rgw.s3.S3Fixture.Answer;
+import io.spirula.rgw.storage.User;
+import io.spirula.rgw.storage.UserSettingNames;
 import io.spirula.rgw.xml.XmlElement;
 import java.time.Duration;
 import java.util.stream.Stream;

@@ -3,9 +3,9 @@ package io.spirula.rgw.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.types.Uuid;
-import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.s3.S3Fixture.Answer;
+import io.spirula.rgw.storage.User;
+import io.spirula.rgw.storage.UserSettingNames;
 import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.SyncStatus;

@@ -3,9 +3,9 @@ package io.spirula.rgw.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.http.message.Response;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.GarbageCollector.Result;
 import io.spirula.rgw.s3.S3Fixture.Answer;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.GarbageCollector.Result;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.List;

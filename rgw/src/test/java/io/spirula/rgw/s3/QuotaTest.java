@@ -3,10 +3,10 @@ package io.spirula.rgw.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.http.message.Response;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.Quota;
-import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.s3.S3Fixture.Answer;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.Quota;
+import io.spirula.rgw.storage.User;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;

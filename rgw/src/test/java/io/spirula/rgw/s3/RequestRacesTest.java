@@ -5,8 +5,8 @@ import static io.spirula.rgw.s3.RacedBucket.md5;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.support.Tier;
-import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.lifecycle.LifecycleWorker;
+import io.spirula.rgw.storage.Versioning;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

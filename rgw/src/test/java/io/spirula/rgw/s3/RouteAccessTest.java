@@ -2,10 +2,10 @@ package io.spirula.rgw.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.notification.EndpointCheck;
 import io.spirula.rgw.operation.GatewayApi;
+import io.spirula.rgw.storage.User;
+import io.spirula.rgw.storage.UserSettingNames;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.Map;
 import java.util.Set;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.aws.Hmac;
 import io.spirula.common.http.message.UriEncoding;
-import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.s3.object.HttpTime;
+import io.spirula.rgw.storage.UserSettingNames;
 import java.time.Duration;
 import java.util.Base64;
 import org.junit.jupiter.api.BeforeEach;

@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.gateway.BlobRef;
-import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.s3.S3Fixture;
+import io.spirula.rgw.storage.BlobRef;
+import io.spirula.rgw.storage.Bucket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

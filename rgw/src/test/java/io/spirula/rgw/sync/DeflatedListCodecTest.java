@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
-import io.spirula.rgw.replica.ReplicatedVersionState;
-import io.spirula.rgw.replica.VersionTransfer;
+import io.spirula.rgw.sync.replica.ReplicatedVersionState;
+import io.spirula.rgw.sync.replica.VersionTransfer;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.SyncBacklog;
 import java.util.HexFormat;

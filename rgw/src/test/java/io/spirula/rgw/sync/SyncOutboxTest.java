@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.replica.BucketReplica;
-import io.spirula.rgw.replica.SyncLogEntry;
-import io.spirula.rgw.replica.VersionTransfer;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.store.BlobStore;
+import io.spirula.rgw.sync.replica.BucketReplica;
+import io.spirula.rgw.sync.replica.SyncLogEntry;
+import io.spirula.rgw.sync.replica.VersionTransfer;
 import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

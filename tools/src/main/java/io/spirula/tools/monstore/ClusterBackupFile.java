@@ -21,7 +21,7 @@ import io.spirula.librados.RadosException;
 import io.spirula.mon.backup.MonStoreBackup;
 import io.spirula.rgw.admin.GatewayMetadataBackup;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.rados.GatewayPools;
 import io.spirula.rgw.store.rados.RadosStore;

@@ -1,14 +1,14 @@
 package io.spirula.tools.rgwadmin;
 
 import io.spirula.common.env.Futures;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.Role;
 import io.spirula.rgw.iam.SessionRevocation;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.AccessRules;
 import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.operation.DefaultOwnership;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.User;
 import io.spirula.tools.CommandFailed;
 import java.util.Optional;
 import java.util.stream.Stream;

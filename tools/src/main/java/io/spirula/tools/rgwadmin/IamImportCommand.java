@@ -2,13 +2,13 @@ package io.spirula.tools.rgwadmin;
 
 import io.spirula.common.env.Futures;
 import io.spirula.rgw.daemon.RootKey;
-import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettingNames;
+import io.spirula.rgw.imports.iam.IamExport;
+import io.spirula.rgw.imports.iam.IamImport;
+import io.spirula.rgw.imports.iam.ImportTarget;
 import io.spirula.rgw.provision.Origin;
+import io.spirula.rgw.storage.User;
+import io.spirula.rgw.storage.UserSettingNames;
 import io.spirula.tools.CommandFailed;
-import io.spirula.tools.iamimport.IamExport;
-import io.spirula.tools.iamimport.IamImport;
-import io.spirula.tools.iamimport.ImportTarget;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Map;

@@ -15,7 +15,7 @@ import io.spirula.common.format.Formatter;
 import io.spirula.common.types.Errno;
 import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.ZoneDocument;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.sync.PeriodAdmin;
 import io.spirula.rgw.zone.Period;

@@ -12,7 +12,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.BucketAdmin;
 import io.spirula.rgw.admin.ZoneDocument;
-import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.SyncPolicy;

@@ -1,7 +1,5 @@
 package io.spirula.tools.s3;
 
-import io.spirula.common.http.client.UrlAuthority;
-
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.ConfigValueParser;
 import io.spirula.common.encoding.Bytes;
@@ -10,10 +8,11 @@ import io.spirula.common.http.client.ClientTls;
 import io.spirula.common.http.client.HttpCall;
 import io.spirula.common.http.client.HttpClient;
 import io.spirula.common.http.client.HttpReply;
+import io.spirula.common.http.client.UrlAuthority;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.s3.S3ClientException;
 import io.spirula.rgw.daemon.RootKey;
-import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.storage.User;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;

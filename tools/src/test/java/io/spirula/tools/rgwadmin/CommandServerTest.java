@@ -8,7 +8,7 @@ import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.daemon.GatewayReactor;
 import io.spirula.rgw.daemon.GatewayServer;
 import io.spirula.rgw.daemon.GatewaySettings;
-import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.storage.User;
 import io.spirula.rgw.store.file.FileStore;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

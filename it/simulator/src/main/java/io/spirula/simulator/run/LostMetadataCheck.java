@@ -3,7 +3,7 @@ package io.spirula.simulator.run;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.stream.AsyncLoop;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.Table;

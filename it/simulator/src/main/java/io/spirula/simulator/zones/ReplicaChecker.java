@@ -1,7 +1,7 @@
 package io.spirula.simulator.zones;
 
-import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.replication.send.ReplicaVerifier;
+import io.spirula.rgw.storage.Versioning;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -9,7 +9,7 @@ import io.spirula.common.env.Futures;
 import io.spirula.common.s3.S3Transport.Reply;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
-import io.spirula.rgw.gateway.Versioning;
+import io.spirula.rgw.storage.Versioning;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.xml.XmlElement;
 import io.spirula.rgw.xml.XmlWriter;

@@ -1,6 +1,6 @@
 package io.spirula.simulator.zones;
 
-import io.spirula.rgw.gateway.Versioning;
+import io.spirula.rgw.storage.Versioning;
 import java.util.List;
 import java.util.random.RandomGenerator;
 

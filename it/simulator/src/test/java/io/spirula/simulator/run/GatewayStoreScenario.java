@@ -8,7 +8,7 @@ import io.spirula.librados.ObjectCursor;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosEnvironment;
 import io.spirula.rgw.crypt.EncryptionSettings;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.store.rados.RadosStore;
 import io.spirula.rgw.store.rados.RadosStoreSettings;
 import io.spirula.simulator.MonCommandJson;

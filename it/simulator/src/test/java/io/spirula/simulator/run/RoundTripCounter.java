@@ -1,6 +1,6 @@
 package io.spirula.simulator.run;
 
-import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.StoreRepair;

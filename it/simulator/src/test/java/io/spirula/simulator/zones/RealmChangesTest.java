@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.it.support.Tier;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.Versioning;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.User;
+import io.spirula.rgw.storage.Versioning;
 import io.spirula.rgw.sync.SyncException;
 import io.spirula.simulator.Simulation;
 import java.time.Duration;

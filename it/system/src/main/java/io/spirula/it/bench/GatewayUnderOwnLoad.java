@@ -19,7 +19,7 @@ import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.rgw.daemon.GatewayReactor;
 import io.spirula.rgw.daemon.GatewayServer;
 import io.spirula.rgw.daemon.GatewaySettings;
-import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.storage.User;
 import io.spirula.rgw.store.file.FileStore;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -35,9 +35,9 @@ record WireFormat(Type type, Codec<Object> codec) {
             Map.entry("object info", "common.pg.ObjectInfo"),
             Map.entry("snap set", "common.pg.SnapSet"),
             Map.entry("object event", "common.event.ObjectEvent"),
-            Map.entry("replicated version state", "rgw.replica.ReplicatedVersionState"),
-            Map.entry("gateway user", "rgw.gateway.User"),
-            Map.entry("gateway bucket", "rgw.gateway.Bucket"),
+            Map.entry("replicated version state", "rgw.sync.replica.ReplicatedVersionState"),
+            Map.entry("gateway user", "rgw.storage.User"),
+            Map.entry("gateway bucket", "rgw.storage.Bucket"),
             Map.entry("stored event", "rgw.notification.StoredEvent"),
             Map.entry("usage counts", "rgw.usage.UsageCounts"));
 

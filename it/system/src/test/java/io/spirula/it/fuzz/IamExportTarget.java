@@ -2,7 +2,7 @@ package io.spirula.it.fuzz;
 
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.tools.iamimport.IamExport;
+import io.spirula.rgw.imports.iam.IamExport;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;

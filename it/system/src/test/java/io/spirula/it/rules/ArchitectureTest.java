@@ -63,6 +63,7 @@ class ArchitectureTest {
                     "io.spirula.common.admin..",
                     "io.spirula.rgw.http..",
                     "io.spirula.rgw.kafka..",
+                    "io.spirula.rgw.imports..",
                     "io.spirula.common.http",
                     "io.spirula.common.http.client..",
                     "io.spirula.rgw.store.file..",

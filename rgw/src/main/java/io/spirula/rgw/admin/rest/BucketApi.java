@@ -5,7 +5,7 @@ import io.spirula.common.http.message.Response;
 import io.spirula.rgw.admin.AdminError;
 import io.spirula.rgw.admin.BucketAdmin;
 import io.spirula.rgw.admin.BucketCheck;
-import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.storage.Bucket;
 import java.util.concurrent.CompletableFuture;
 
 /** Handles {@code /admin/bucket}: bucket statistics, checks, linking and removal. */

@@ -1,11 +1,11 @@
 package io.spirula.rgw.iam.action;
 
 import io.spirula.common.http.message.Response;
-import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.AccountRegistry;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.policy.Action;
+import io.spirula.rgw.storage.User;
 import io.spirula.rgw.xml.XmlWriter;
 import java.time.Instant;
 import java.util.Comparator;

@@ -1,9 +1,6 @@
 package io.spirula.rgw.iam.action;
 
 import io.spirula.common.http.message.Response;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
-import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserRegistry;
 import io.spirula.rgw.iam.Caller;
 import io.spirula.rgw.iam.CustomerPolicy;
 import io.spirula.rgw.iam.IamEntityRegistry;
@@ -19,6 +16,9 @@ import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Arn;
+import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.User;
+import io.spirula.rgw.storage.UserRegistry;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.ArrayList;
 import java.util.Collection;

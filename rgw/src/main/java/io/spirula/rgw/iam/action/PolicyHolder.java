@@ -1,9 +1,9 @@
 package io.spirula.rgw.iam.action;
 
 import io.spirula.common.stream.AsyncLoop;
-import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.AccountRegistry;
 import io.spirula.rgw.iam.IdentityPolicies;
+import io.spirula.rgw.storage.User;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

@@ -2,7 +2,6 @@ package io.spirula.rgw.iam.action;
 
 import io.spirula.common.http.message.Response;
 import io.spirula.common.http.message.UriEncoding;
-import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.AccountRegistry;
 import io.spirula.rgw.iam.IdentityPolicies;
 import io.spirula.rgw.iam.Role;
@@ -13,6 +12,7 @@ import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.policy.PolicyDocument;
 import io.spirula.rgw.policy.PrincipalBindings;
+import io.spirula.rgw.storage.User;
 import io.spirula.rgw.xml.XmlWriter;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,8 +2,6 @@ package io.spirula.rgw.iam.action;
 
 import io.spirula.common.http.message.Response;
 import io.spirula.common.stream.AsyncLoop;
-import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.iam.Caller;
 import io.spirula.rgw.iam.IdentityPolicies;
 import io.spirula.rgw.iam.Role;
@@ -20,6 +18,8 @@ import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.policy.ConditionContext;
 import io.spirula.rgw.policy.Identity;
 import io.spirula.rgw.policy.PolicyDocument;
+import io.spirula.rgw.storage.User;
+import io.spirula.rgw.storage.UserSettingNames;
 import io.spirula.rgw.xml.XmlWriter;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
 package io.spirula.rgw.iam.action;
 
 import io.spirula.common.http.message.Response;
-import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.AccountRegistry;
 import io.spirula.rgw.iam.IamGroup;
 import io.spirula.rgw.iam.IdentityPolicies;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Arn;
+import io.spirula.rgw.storage.User;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.List;
 import java.util.Locale;

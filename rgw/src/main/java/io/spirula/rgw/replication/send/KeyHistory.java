@@ -5,11 +5,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
-import io.spirula.rgw.gateway.ObjectListing;
 import io.spirula.rgw.message.VersionReplacedException;
 import io.spirula.rgw.replication.CopyRecord;
 import io.spirula.rgw.replication.ReplicationMark;
 import io.spirula.rgw.replication.VersionOutline;
+import io.spirula.rgw.storage.ObjectListing;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.ScanPosition;

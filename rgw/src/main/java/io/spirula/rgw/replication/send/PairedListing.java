@@ -3,9 +3,9 @@ package io.spirula.rgw.replication.send;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.gateway.ObjectListing;
 import io.spirula.rgw.replication.CopyRecord;
 import io.spirula.rgw.replication.VersionOutline;
+import io.spirula.rgw.storage.ObjectListing;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;

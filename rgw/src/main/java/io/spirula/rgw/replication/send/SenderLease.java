@@ -1,9 +1,9 @@
 package io.spirula.rgw.replication.send;
 
 import io.spirula.common.env.Clock;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.replication.ReplicationState;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,12 +1,12 @@
 package io.spirula.rgw.replication.send;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.gateway.ObjectAttributeNames;
-import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.replication.CopyRecord;
 import io.spirula.rgw.replication.ReplicationConfiguration;
 import io.spirula.rgw.replication.ReplicationRule;
 import io.spirula.rgw.replication.VersionOutline;
+import io.spirula.rgw.storage.ObjectAttributeNames;
+import io.spirula.rgw.storage.ObjectVersion;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,7 +2,6 @@ package io.spirula.rgw.s3.access;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.http.message.Response;
-import io.spirula.rgw.gateway.UserRegistry;
 import io.spirula.rgw.message.EnumLookup;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
@@ -12,6 +11,7 @@ import io.spirula.rgw.policy.AccessControlList;
 import io.spirula.rgw.policy.Grant;
 import io.spirula.rgw.policy.Grantee;
 import io.spirula.rgw.policy.Permission;
+import io.spirula.rgw.storage.UserRegistry;
 import io.spirula.rgw.xml.RequestXmlSchema;
 import io.spirula.rgw.xml.XmlElement;
 import io.spirula.rgw.xml.XmlWriter;

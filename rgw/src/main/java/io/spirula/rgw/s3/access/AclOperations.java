@@ -1,11 +1,11 @@
 package io.spirula.rgw.s3.access;
 
 import io.spirula.common.http.message.Response;
-import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.policy.AccessControlList;
 import io.spirula.rgw.policy.BucketAccessSettings;
+import io.spirula.rgw.storage.ObjectVersion;
 import java.util.concurrent.CompletableFuture;
 
 /** Reads and changes the ACL of a bucket, an object or one of its versions. */

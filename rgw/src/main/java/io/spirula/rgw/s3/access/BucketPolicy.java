@@ -2,7 +2,6 @@ package io.spirula.rgw.s3.access;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.http.message.Response;
-import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.AccessRules;
 import io.spirula.rgw.operation.Authorizer;
@@ -11,6 +10,7 @@ import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.policy.PolicyDocument;
 import io.spirula.rgw.policy.PrincipalBindings;
 import io.spirula.rgw.policy.PublicAccessBlock;
+import io.spirula.rgw.storage.Bucket;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 

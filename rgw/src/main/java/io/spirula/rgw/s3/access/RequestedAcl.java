@@ -1,8 +1,6 @@
 package io.spirula.rgw.s3.access;
 
 import io.spirula.common.stream.AsyncLoop;
-import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserRegistry;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.AccessRules;
@@ -18,6 +16,8 @@ import io.spirula.rgw.policy.Grantee;
 import io.spirula.rgw.policy.ObjectOwnership;
 import io.spirula.rgw.policy.PrincipalBindings;
 import io.spirula.rgw.policy.PrincipalName;
+import io.spirula.rgw.storage.User;
+import io.spirula.rgw.storage.UserRegistry;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

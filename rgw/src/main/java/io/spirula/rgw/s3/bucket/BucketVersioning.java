@@ -1,11 +1,11 @@
 package io.spirula.rgw.s3.bucket;
 
 import io.spirula.common.http.message.Response;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.XmlResponses;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.Versioning;
 import io.spirula.rgw.xml.XmlElement;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.concurrent.CompletableFuture;

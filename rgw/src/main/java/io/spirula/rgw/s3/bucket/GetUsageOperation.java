@@ -1,13 +1,13 @@
 package io.spirula.rgw.s3.bucket;
 
 import io.spirula.common.http.message.Response;
-import io.spirula.rgw.gateway.Quota;
-import io.spirula.rgw.gateway.StorageUsage;
-import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.operation.XmlResponses;
+import io.spirula.rgw.storage.Quota;
+import io.spirula.rgw.storage.StorageUsage;
+import io.spirula.rgw.storage.User;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

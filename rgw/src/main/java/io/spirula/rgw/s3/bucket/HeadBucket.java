@@ -1,10 +1,10 @@
 package io.spirula.rgw.s3.bucket;
 
 import io.spirula.common.http.message.Response;
-import io.spirula.rgw.gateway.Quota;
-import io.spirula.rgw.gateway.QuotaEnforcer;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
+import io.spirula.rgw.storage.Quota;
+import io.spirula.rgw.storage.QuotaEnforcer;
 import java.util.concurrent.CompletableFuture;
 
 /** Tells whether a bucket exists, with the number and size of its objects as Ceph's gateway does. */

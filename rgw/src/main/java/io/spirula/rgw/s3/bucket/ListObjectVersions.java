@@ -2,8 +2,6 @@ package io.spirula.rgw.s3.bucket;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.http.message.Response;
-import io.spirula.rgw.gateway.ObjectListing;
-import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.NumberParser;
@@ -11,6 +9,8 @@ import io.spirula.rgw.operation.OwnerDisplayNames;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.operation.XmlResponses;
+import io.spirula.rgw.storage.ObjectListing;
+import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,11 +1,11 @@
 package io.spirula.rgw.s3.bucket;
 
 import io.spirula.common.store.LruMap;
-import io.spirula.rgw.gateway.BucketObjects;
-import io.spirula.rgw.gateway.ObjectListing;
-import io.spirula.rgw.gateway.UserRegistry;
 import io.spirula.rgw.operation.OwnerDisplayNames;
 import io.spirula.rgw.s3.bucket.ListingPage.PageKey;
+import io.spirula.rgw.storage.BucketObjects;
+import io.spirula.rgw.storage.ObjectListing;
+import io.spirula.rgw.storage.UserRegistry;
 import io.spirula.rgw.store.TableRevision;
 import java.util.Collections;
 import java.util.HashMap;

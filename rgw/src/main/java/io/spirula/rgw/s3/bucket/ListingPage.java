@@ -1,9 +1,9 @@
 package io.spirula.rgw.s3.bucket;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.gateway.ObjectListing;
-import io.spirula.rgw.gateway.UserRegistry;
 import io.spirula.rgw.operation.OwnerDisplayNames;
+import io.spirula.rgw.storage.ObjectListing;
+import io.spirula.rgw.storage.UserRegistry;
 import io.spirula.rgw.store.TableRevision;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.Set;

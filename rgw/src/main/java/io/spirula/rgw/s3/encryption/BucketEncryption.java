@@ -2,11 +2,11 @@ package io.spirula.rgw.s3.encryption;
 
 import io.spirula.common.http.message.Response;
 import io.spirula.rgw.crypt.KmsKeyName;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.BucketXmlConfiguration;
 import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

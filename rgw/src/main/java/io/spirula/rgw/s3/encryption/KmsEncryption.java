@@ -1,12 +1,12 @@
 package io.spirula.rgw.s3.encryption;
 
-import static io.spirula.rgw.gateway.ObjectAttributeNames.ENCRYPTION;
-import static io.spirula.rgw.gateway.ObjectAttributeNames.ENCRYPTION_KEY;
-import static io.spirula.rgw.gateway.ObjectAttributeNames.ENCRYPTION_KEY_ID;
-import static io.spirula.rgw.gateway.ObjectAttributeNames.KMS_BUCKET_KEY;
-import static io.spirula.rgw.gateway.ObjectAttributeNames.KMS_CIPHERTEXT;
-import static io.spirula.rgw.gateway.ObjectAttributeNames.KMS_CONTEXT;
-import static io.spirula.rgw.gateway.ObjectAttributeNames.KMS_SHARED;
+import static io.spirula.rgw.storage.ObjectAttributeNames.ENCRYPTION;
+import static io.spirula.rgw.storage.ObjectAttributeNames.ENCRYPTION_KEY;
+import static io.spirula.rgw.storage.ObjectAttributeNames.ENCRYPTION_KEY_ID;
+import static io.spirula.rgw.storage.ObjectAttributeNames.KMS_BUCKET_KEY;
+import static io.spirula.rgw.storage.ObjectAttributeNames.KMS_CIPHERTEXT;
+import static io.spirula.rgw.storage.ObjectAttributeNames.KMS_CONTEXT;
+import static io.spirula.rgw.storage.ObjectAttributeNames.KMS_SHARED;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.env.Futures;
@@ -15,8 +15,6 @@ import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.crypt.KmsKeyCache;
 import io.spirula.rgw.crypt.KmsKeyName;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.RequestContext;
@@ -24,6 +22,8 @@ import io.spirula.rgw.operation.RequestTarget;
 import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Arn;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;

@@ -1,8 +1,6 @@
 package io.spirula.rgw.s3.lifecycle;
 
 import io.spirula.common.http.message.Response;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.lifecycle.LifecycleConfiguration;
 import io.spirula.rgw.lifecycle.LifecycleWorker;
 import io.spirula.rgw.lifecycle.TransitionMinimumSize;
@@ -10,6 +8,8 @@ import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.BucketXmlConfiguration;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.s3.object.StorageClasses;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,12 +2,12 @@ package io.spirula.rgw.s3.lock;
 
 import io.spirula.common.http.message.Headers;
 import io.spirula.common.http.message.Response;
-import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.PutObjectSubresourceOperation;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.operation.XmlResponses;
+import io.spirula.rgw.storage.ObjectAttributeNames;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.concurrent.CompletableFuture;
 

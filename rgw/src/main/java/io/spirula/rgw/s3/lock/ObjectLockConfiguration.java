@@ -1,13 +1,13 @@
 package io.spirula.rgw.s3.lock;
 
 import io.spirula.common.http.message.Response;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.BucketXmlConfiguration;
 import io.spirula.rgw.operation.EventHoldDuration;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.XmlResponses;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.Versioning;
 import io.spirula.rgw.xml.XmlElement;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,10 +2,10 @@ package io.spirula.rgw.s3.lock;
 
 import io.spirula.common.env.Clock;
 import io.spirula.common.http.message.Headers;
-import io.spirula.rgw.gateway.ObjectAttributeNames;
-import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.EventHoldDuration;
+import io.spirula.rgw.storage.ObjectAttributeNames;
+import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.xml.XmlWriter;
 import java.time.DateTimeException;
 import java.time.Instant;

@@ -2,7 +2,6 @@ package io.spirula.rgw.s3.logging;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.http.message.Response;
-import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.operation.BucketXmlConfiguration;
@@ -10,6 +9,7 @@ import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.s3.object.HttpTime;
+import io.spirula.rgw.storage.Bucket;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package io.spirula.rgw.s3.logging;
 
-import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.storage.Bucket;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;

@@ -1,9 +1,9 @@
 package io.spirula.rgw.s3.logging;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.RequestTarget;
+import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.xml.XmlElement;
 import io.spirula.rgw.xml.XmlWriter;
 import java.time.Duration;

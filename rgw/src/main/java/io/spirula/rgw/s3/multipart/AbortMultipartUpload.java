@@ -2,11 +2,11 @@ package io.spirula.rgw.s3.multipart;
 
 import io.spirula.common.env.Futures;
 import io.spirula.common.http.message.Response;
-import io.spirula.rgw.gateway.MultipartUploads;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
+import io.spirula.rgw.storage.MultipartUploads;
 import java.util.concurrent.CompletableFuture;
 
 /**

@@ -1,13 +1,13 @@
 package io.spirula.rgw.s3.multipart;
 
 import io.spirula.common.http.message.Response;
-import io.spirula.rgw.gateway.NewObjectMetadata;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.s3.object.ExpirationHeaders;
 import io.spirula.rgw.s3.object.NewObjectSettings;
+import io.spirula.rgw.storage.NewObjectMetadata;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -1,9 +1,6 @@
 package io.spirula.rgw.s3.multipart;
 
 import io.spirula.common.http.message.Response;
-import io.spirula.rgw.gateway.MultipartUpload;
-import io.spirula.rgw.gateway.MultipartUploads;
-import io.spirula.rgw.gateway.UploadedPart;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.operation.NumberParser;
@@ -16,6 +13,9 @@ import io.spirula.rgw.policy.AccessControlList;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.BucketAccessSettings;
 import io.spirula.rgw.policy.ObjectOwnership;
+import io.spirula.rgw.storage.MultipartUpload;
+import io.spirula.rgw.storage.MultipartUploads;
+import io.spirula.rgw.storage.UploadedPart;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -2,8 +2,6 @@ package io.spirula.rgw.s3.multipart;
 
 import io.spirula.common.http.message.Response;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
-import io.spirula.rgw.gateway.MultipartUpload;
-import io.spirula.rgw.gateway.MultipartUploads;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
@@ -11,6 +9,8 @@ import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.s3.object.ChecksumHeaders;
 import io.spirula.rgw.s3.object.CopySource;
+import io.spirula.rgw.storage.MultipartUpload;
+import io.spirula.rgw.storage.MultipartUploads;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;

@@ -2,11 +2,11 @@ package io.spirula.rgw.s3.object;
 
 import io.spirula.common.http.message.Headers;
 import io.spirula.common.http.message.Response;
-import io.spirula.rgw.gateway.MultipartUpload;
-import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.lifecycle.LifecycleConfiguration;
 import io.spirula.rgw.lifecycle.LifecycleConfiguration.ScheduledExpiration;
 import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.storage.MultipartUpload;
+import io.spirula.rgw.storage.ObjectVersion;
 
 /** The headers that announce what the bucket's lifecycle rules will remove. */
 public final class ExpirationHeaders {

@@ -2,14 +2,14 @@ package io.spirula.rgw.s3.object;
 
 import io.spirula.common.http.message.Headers;
 import io.spirula.common.http.message.Response;
-import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.gateway.UploadedPart;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.NumberParser;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
+import io.spirula.rgw.storage.ObjectVersion;
+import io.spirula.rgw.storage.UploadedPart;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.Arrays;
 import java.util.List;

@@ -1,7 +1,5 @@
 package io.spirula.rgw.s3.object;
 
-import io.spirula.rgw.gateway.NewObjectMetadata;
-import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.policy.AccessControlList;
@@ -10,6 +8,8 @@ import io.spirula.rgw.s3.access.RequestedAcl;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.s3.lock.ObjectLock;
 import io.spirula.rgw.s3.tagging.TagSet;
+import io.spirula.rgw.storage.NewObjectMetadata;
+import io.spirula.rgw.storage.ObjectAttributeNames;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;

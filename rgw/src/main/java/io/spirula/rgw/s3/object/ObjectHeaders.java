@@ -2,12 +2,12 @@ package io.spirula.rgw.s3.object;
 
 import io.spirula.common.http.message.Headers;
 import io.spirula.common.http.message.Response;
-import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.s3.lock.ObjectLock;
+import io.spirula.rgw.storage.ObjectVersion;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -4,14 +4,14 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.http.message.Response;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.ChecksummedBody;
-import io.spirula.rgw.gateway.NewObjectMetadata;
-import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
+import io.spirula.rgw.storage.NewObjectMetadata;
+import io.spirula.rgw.storage.ObjectVersion;
+import io.spirula.rgw.storage.Versioning;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,11 +1,11 @@
 package io.spirula.rgw.s3.object;
 
 import io.spirula.common.http.message.Response;
-import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.NumberParser;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
+import io.spirula.rgw.storage.ObjectVersion;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

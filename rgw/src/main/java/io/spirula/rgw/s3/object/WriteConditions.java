@@ -1,10 +1,10 @@
 package io.spirula.rgw.s3.object;
 
 import io.spirula.common.http.message.Headers;
-import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.policy.Action;
+import io.spirula.rgw.storage.ObjectVersion;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -2,9 +2,9 @@ package io.spirula.rgw.s3.tagging;
 
 import io.spirula.common.http.message.Headers;
 import io.spirula.common.http.message.UriEncoding;
-import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.storage.ObjectAttributeNames;
 import io.spirula.rgw.xml.XmlElement;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.SortedMap;

@@ -4,7 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
-import io.spirula.rgw.gateway.BucketRegistry;
+import io.spirula.rgw.storage.BucketRegistry;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreRepair;

@@ -5,7 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.StoreRepair;

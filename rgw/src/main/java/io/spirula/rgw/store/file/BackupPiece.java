@@ -1,6 +1,6 @@
 package io.spirula.rgw.store.file;
 
-import io.spirula.rgw.gateway.BlobRef;
+import io.spirula.rgw.storage.BlobRef;
 import io.spirula.rgw.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;

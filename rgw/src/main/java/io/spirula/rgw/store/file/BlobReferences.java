@@ -1,12 +1,12 @@
 package io.spirula.rgw.store.file;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.gateway.BlobRef;
-import io.spirula.rgw.gateway.BucketIndexEntry;
-import io.spirula.rgw.gateway.GarbageEntry;
-import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.gateway.ObjectVersion.DataLayout;
-import io.spirula.rgw.gateway.UploadedPart;
+import io.spirula.rgw.storage.BlobRef;
+import io.spirula.rgw.storage.BucketIndexEntry;
+import io.spirula.rgw.storage.GarbageEntry;
+import io.spirula.rgw.storage.ObjectVersion;
+import io.spirula.rgw.storage.ObjectVersion.DataLayout;
+import io.spirula.rgw.storage.UploadedPart;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.spirula.rgw.store.file;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.store.repair.DatabaseDirectories;
 import io.spirula.common.store.repair.KeyValueSalvager.LostKeyRange;
-import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.TableSection;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.spirula.rgw.store.file;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.store.repair.KeyValueSalvager.LostKeyRange;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.store.TableSection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,12 +2,12 @@ package io.spirula.rgw.store.file;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.store.repair.KeyValueSalvager.LostKeyRange;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.BucketIndexEntry;
-import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.gateway.ObjectVersion.DataLayout;
-import io.spirula.rgw.gateway.StorageUsage;
-import io.spirula.rgw.gateway.UploadedPart;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.BucketIndexEntry;
+import io.spirula.rgw.storage.ObjectVersion;
+import io.spirula.rgw.storage.ObjectVersion.DataLayout;
+import io.spirula.rgw.storage.StorageUsage;
+import io.spirula.rgw.storage.UploadedPart;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;

@@ -17,7 +17,7 @@ import io.spirula.librados.AsyncRados;
 import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosEnvironment;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.CacheInvalidationChannel;
 import io.spirula.rgw.store.GatewayStore;

@@ -7,7 +7,7 @@ import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.LoopStep;
 import io.spirula.librados.ListedObject;
 import io.spirula.librados.ObjectCursor;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.format.FormatGate;
 import io.spirula.rgw.store.rados.omap.ShardOmapStore;

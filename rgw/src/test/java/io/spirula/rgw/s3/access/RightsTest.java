@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.http.message.Response;
-import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.s3.S3Fixture;
+import io.spirula.rgw.storage.User;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

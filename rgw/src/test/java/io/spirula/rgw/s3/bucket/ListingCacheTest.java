@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.http.message.Response;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.ObjectListing;
-import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.s3.S3Fixture;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.ObjectListing;
+import io.spirula.rgw.storage.User;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

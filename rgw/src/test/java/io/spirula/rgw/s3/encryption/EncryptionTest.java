@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
-import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.s3.S3Fixture.Answer;
+import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import java.util.Arrays;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.ByteSource;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.NewObjectMetadata;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.s3.S3Fixture.Answer;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.NewObjectMetadata;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;

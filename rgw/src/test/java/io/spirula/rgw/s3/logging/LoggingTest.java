@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.Quota;
 import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.s3.S3Fixture.Answer;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.Quota;
 import io.spirula.rgw.stream.BackgroundTasks;
 import io.spirula.rgw.stream.RecordedLog;
 import java.time.Duration;

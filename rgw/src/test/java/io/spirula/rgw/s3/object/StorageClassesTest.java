@@ -3,10 +3,10 @@ package io.spirula.rgw.s3.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.gateway.BucketObjects;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
-import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.s3.S3Fixture;
+import io.spirula.rgw.storage.BucketObjects;
+import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.store.StorageClassPlacement;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

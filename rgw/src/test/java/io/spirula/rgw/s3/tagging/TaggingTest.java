@@ -3,9 +3,9 @@ package io.spirula.rgw.s3.tagging;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.IdentityPolicies;
 import io.spirula.rgw.s3.S3Fixture;
+import io.spirula.rgw.storage.User;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

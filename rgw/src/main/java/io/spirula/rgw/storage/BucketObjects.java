@@ -1,0 +1,442 @@
+package io.spirula.rgw.storage;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
+import io.spirula.common.stream.ByteSource;
+import io.spirula.common.stream.FutureFailures;
+import io.spirula.rgw.backtrace.BacktraceKeepingTable;
+import io.spirula.rgw.backtrace.ProvisionalUpload;
+import io.spirula.rgw.crypt.ChunkCipher;
+import io.spirula.rgw.crypt.DataKey;
+import io.spirula.rgw.keyring.KeySet;
+import io.spirula.rgw.keyring.KeySetStore;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.message.VersionReplacedException;
+import io.spirula.rgw.pack.PackedBodyCache;
+import io.spirula.rgw.storage.ObjectVersion.DataLayout;
+import io.spirula.rgw.storage.ObjectVersion.DataLocation;
+import io.spirula.rgw.store.ActiveDownloads;
+import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.StoreFormat;
+import io.spirula.rgw.stream.BackgroundTasks;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The storage operations on one bucket's objects: reading, writing, listing and deleting versions. Enforces quotas, but
+ * does not authorize requests.
+ */
+public final class BucketObjects {
+    private final ObjectDataContext store;
+    private final Bucket bucket;
+    private final BucketIndex index;
+    private final QuotaEnforcer quotas;
+    private final ActiveDownloads downloads;
+    private final PackedBodyCache packedBodies;
+    private final Function<String, CompletableFuture<Boolean>> packRoom;
+    private final KeySetStore ringKeys;
+    private final @Nullable User sender;
+    private @Nullable Origin origin;
+
+    /**
+     * The place in its key's history that an imported version had at its source.
+     *
+     * @param order the sort key, as {@link ObjectVersion} describes it
+     */
+    public record Origin(String order, boolean isNull, boolean deleteMarker, Instant modified) {}
+
+    /**
+     * The result of a deletion: the version that is gone and the delete marker that was added, each if there is one.
+     */
+    public record DeleteResult(
+            @Nullable ObjectVersion removed, @Nullable ObjectVersion marker) {}
+
+    /** A precondition for deleting a version: its position among the versions of its key. */
+    public enum RequiredVersionPosition {
+        ANY,
+        /** The version must be noncurrent. */
+        OLDER,
+        /** The version must be the only one of its key. */
+        ONLY
+    }
+
+    /**
+     * @param packRoom is {@link GatewayStorageLayer#awaitPackRoom}
+     * @param sender the requesting user, if already loaded; the quota check uses it instead of reading the bucket's
+     *     owner again
+     */
+    BucketObjects(
+            ObjectDataContext store,
+            Bucket bucket,
+            BucketIndex index,
+            QuotaEnforcer quotas,
+            ActiveDownloads downloads,
+            PackedBodyCache packedBodies,
+            Function<String, CompletableFuture<Boolean>> packRoom,
+            KeySetStore ringKeys,
+            @Nullable User sender) {
+        this.ringKeys = ringKeys;
+        this.packRoom = packRoom;
+        this.store = store;
+        this.bucket = bucket;
+        this.index = index;
+        this.quotas = quotas;
+        this.downloads = downloads;
+        this.packedBodies = packedBodies;
+        this.sender = sender;
+    }
+
+    /**
+     * Returns a view for storing one imported version, by {@link #put} or as a multipart upload. The version must have
+     * the attribute {@link ObjectAttributeNames#IMPORTED}. It never replaces a version that a client has written.
+     */
+    public BucketObjects importing(Origin from) {
+        BucketObjects view =
+                new BucketObjects(store, bucket, index, quotas, downloads, packedBodies, packRoom, ringKeys, sender);
+        view.origin = from;
+        return view;
+    }
+
+    /**
+     * Returns a view that runs a check before each commit, which fails if the check does. The check follows the read of
+     * the key's current version, and the commit expects that version. So no change that has passed the check overwrites
+     * one that came after the check.
+     */
+    public BucketObjects requiring(Supplier<CompletableFuture<Void>> check) {
+        BucketObjects view = new BucketObjects(
+                store, bucket, index.guardedBy(check), quotas, downloads, packedBodies, packRoom, ringKeys, sender);
+        view.origin = origin;
+        return view;
+    }
+
+    /** Returns whether a key has all the versions with these sort keys. */
+    public CompletableFuture<Boolean> hasVersions(Bytes key, List<String> orders) {
+        return index.hasAll(key, orders);
+    }
+
+    /** Returns a version, or the current one if {@code versionId} is null. Returns null if it does not exist. */
+    public CompletableFuture<@Nullable ObjectVersion> find(Bytes key, @Nullable String versionId) {
+        return index.find(key, versionId, false);
+    }
+
+    /** Finds a version as {@link #find} does, and fetches its inline data, if any, in the same read. */
+    public CompletableFuture<@Nullable ObjectVersion> findWithData(Bytes key, @Nullable String versionId) {
+        return index.find(key, versionId, true);
+    }
+
+    /**
+     * Stores a new version with the bytes of a stream.
+     *
+     * @param condition is called with the key's current version, or null, before the commit; throws to reject the write
+     */
+    public CompletableFuture<ObjectVersion> put(
+            Bytes key, NewObjectMetadata draft, ByteSource body, Consumer<@Nullable ObjectVersion> condition) {
+        return put(key, draft, body, condition, false);
+    }
+
+    /**
+     * Stores a new current version.
+     *
+     * @param yields whether concurrent writes in other zones win over it, as they must over a copy of its predecessor
+     */
+    public CompletableFuture<ObjectVersion> put(
+            Bytes key,
+            NewObjectMetadata draft,
+            ByteSource body,
+            Consumer<@Nullable ObjectVersion> condition,
+            boolean yields) {
+        DataKey dataKey = draft.key();
+        ChunkCipher cipher = dataKey == null ? null : dataKey.cipher("");
+        long length = draft.expectedLength();
+        return counted(1, length, upload -> {
+            BlobWriter writer = writer(key, draft.storageClass(), upload.limit(body), cipher);
+            if (origin == null
+                    && store.driver().repair().isPresent()
+                    && store.driver().format().includes(StoreFormat.V0_2)) {
+                writer.deferDurability();
+            }
+            return writer.write(
+                    length,
+                    BlobWriter.INLINE_BYTES,
+                    data -> data.blob() != null
+                            ? insert(key, draft, data, condition, yields)
+                            : admitSmall(draft).thenCompose(unused -> insert(key, draft, data, condition, yields)));
+        });
+    }
+
+    /**
+     * Overwrites the current null version like {@link #put}, but keeps its data where it is. The bucket's versioning
+     * must not be enabled. Fails with {@link VersionReplacedException} if the version has changed since it was read.
+     */
+    public CompletableFuture<ObjectVersion> replaceMetadata(
+            Bytes key, ObjectVersion old, NewObjectMetadata draft, Consumer<@Nullable ObjectVersion> condition) {
+        Map<String, String> attributes = draft.attributes().apply(old.etag());
+        // A slot belongs to one version, so the new one takes the body back to the index.
+        CompletableFuture<Bytes> unpacked = old.content().slot() == null
+                ? completedFuture(Bytes.EMPTY)
+                : admitSmall(draft).thenCompose(unused -> smallBody(key, old));
+        return unpacked.thenCompose(body -> index.replaceKeepingData(key, old, condition, (order, change) -> {
+            if (!body.isEmpty()) {
+                change.put(BucketIndexEntry.body(old), body);
+            }
+            return version(
+                    order,
+                    draft,
+                    attributes,
+                    old.size(),
+                    old.etag(),
+                    old.unpacked().content());
+        }));
+    }
+
+    private CompletableFuture<Void> admitSmall(NewObjectMetadata draft) {
+        return packRoom.apply(draft.storageClass())
+                .thenAccept(hasRoom ->
+                        S3Error.SLOW_DOWN.throwIf(!hasRoom, "Too many small objects wait for the data pool."));
+    }
+
+    /**
+     * Returns the body of a {@linkplain ObjectVersion#isSmall small} version as it is stored, without decrypting it.
+     * Fails with {@link VersionReplacedException} if the version is gone.
+     */
+    public CompletableFuture<Bytes> smallBody(Bytes key, ObjectVersion version) {
+        return new ObjectDataReader(store, index, downloads, packedBodies, bucket.table()).smallBody(key, version);
+    }
+
+    /** Runs a write with its object count and size reserved against the quotas; see {@link QuotaEnforcer#upload}. */
+    <T> CompletableFuture<T> counted(int objects, long size, QuotaEnforcer.QuotaReservedWriteAction<T> storing) {
+        return quotas.upload(bucket, sender, objects, size, storing);
+    }
+
+    /** Returns the runner of background tasks, which logs and counts their failures. */
+    public BackgroundTasks background() {
+        return store.background();
+    }
+
+    /**
+     * Checks that the bucket index and a storage class have space for a new object.
+     *
+     * @throws StoreException.Full if the bucket's index or the storage class is full
+     */
+    void requireSpace(String storageClass) {
+        store.driver().requireSpace(bucket.table(), store.placement().place(storageClass));
+    }
+
+    BlobWriter writer(Bytes key, String storageClass, ByteSource body, @Nullable ChunkCipher cipher) {
+        requireSpace(storageClass);
+        return new BlobWriter(store, index.table(), index.names(), bucket.id(), key, storageClass, body, cipher);
+    }
+
+    private CompletableFuture<ObjectVersion> insert(
+            Bytes key,
+            NewObjectMetadata draft,
+            BlobWriter.WriteResult data,
+            Consumer<@Nullable ObjectVersion> condition,
+            boolean yields) {
+        Map<String, String> attributes = draft.attributes().apply(data.md5());
+        String etag = draft.etag() == null ? data.md5() : draft.etag();
+        DataLocation content = data.blob() != null
+                ? DataLocation.of(data.blob())
+                : data.size() == 0 ? DataLocation.NONE : DataLocation.INLINE;
+        BucketIndex.VersionFactory factory = (order, change) -> {
+            data.adopt(change);
+            ObjectVersion version = version(order, draft, attributes, data.size(), etag, content);
+            if (version.content().place() == DataLayout.INLINE) {
+                change.put(BucketIndexEntry.body(version), data.inline());
+            }
+            return version;
+        };
+        ProvisionalUpload.ReceivedBlob deferred = data.deferred();
+        return deferred == null
+                ? index.insert(key, condition, factory, yields)
+                : index.insert(key, condition, factory, yields, deferred);
+    }
+
+    ObjectVersion version(
+            String order,
+            NewObjectMetadata draft,
+            Map<String, String> attributes,
+            long size,
+            String etag,
+            DataLocation content) {
+        Origin place = origin != null
+                ? origin
+                : new Origin(
+                        order,
+                        bucket.versioning() != Versioning.ENABLED,
+                        false,
+                        index.names().now());
+        return new ObjectVersion(
+                place.order,
+                place.isNull,
+                place.deleteMarker,
+                place.modified,
+                size,
+                etag,
+                draft.owner(),
+                draft.storageClass(),
+                draft.acl(),
+                draft.headers(),
+                WrappedDataKey.rewrapped(attributes, ringKeys.known()), // A long upload can outlast a rotation.
+                content);
+    }
+
+    /**
+     * Returns a range of a version's data.
+     *
+     * @param dataKey decrypts the data; null if it is not encrypted
+     */
+    public CompletableFuture<ByteSource> read(
+            Bytes key, ObjectVersion version, @Nullable DataKey dataKey, long from, long length) {
+        if ((dataKey != null) != (version.attribute(ObjectAttributeNames.ENCRYPTION) != null)) {
+            throw new IllegalArgumentException("encrypted data needs its key");
+        }
+        return new ObjectDataReader(store, index, downloads, packedBodies, bucket.table())
+                .read(key, version, dataKey, from, length);
+    }
+
+    /** Returns the parts of a version, or an empty list if it was not uploaded in parts. */
+    public CompletableFuture<List<UploadedPart>> parts(Bytes key, ObjectVersion version) {
+        return version.content().place() == DataLayout.PARTS
+                ? index.parts(key, version)
+                : CompletableFuture.completedFuture(List.of());
+    }
+
+    /**
+     * Deletes a version, or adds a delete marker if {@code versionId} is null and the bucket is versioned. A marker
+     * that hides an object is exempt from quotas; any other marker is omitted if it would exceed a quota.
+     *
+     * @param condition gets the version that the deletion concerns, or null if it does not exist
+     */
+    public CompletableFuture<DeleteResult> delete(
+            Bytes key, @Nullable String versionId, String user, Consumer<@Nullable ObjectVersion> condition) {
+        return delete(key, versionId, user, condition, false)
+                .thenCompose(result -> result.removed == null
+                                && result.marker == null
+                                && index.table() instanceof BacktraceKeepingTable keeping
+                        ? keeping.revokeClaim(key).thenApply(x -> result)
+                        : CompletableFuture.completedFuture(result));
+    }
+
+    /**
+     * Deletes the current version of an object for a lifecycle expiration. If another zone has written a version
+     * concurrently, that version wins over the new delete marker.
+     */
+    public CompletableFuture<DeleteResult> expire(Bytes key, Consumer<@Nullable ObjectVersion> condition) {
+        return delete(key, null, bucket.owner(), condition, true);
+    }
+
+    private CompletableFuture<DeleteResult> delete(
+            Bytes key,
+            @Nullable String versionId,
+            String user,
+            Consumer<@Nullable ObjectVersion> condition,
+            boolean yields) {
+        if (versionId != null || bucket.versioning() == Versioning.OFF) {
+            return index.delete(key, versionId, RequiredVersionPosition.ANY, condition);
+        }
+        NewObjectMetadata marker = new NewObjectMetadata(user, "STANDARD", 0, Bytes.EMPTY, Map.of(), Map::of);
+        BucketIndex.VersionFactory draft = (order, change) ->
+                version(order, marker, Map.of(), 0, "", DataLocation.NONE).asDeleteMarker();
+        Function<Consumer<@Nullable ObjectVersion>, CompletableFuture<DeleteResult>> mark =
+                check -> index.insert(key, check, draft, yields).thenApply(version -> new DeleteResult(null, version));
+        return mark.apply(condition.andThen(this::requireEffect))
+                .exceptionallyCompose(FutureFailures.on(
+                        RedundantDeleteMarkerException.class, () -> ifQuotasAdmit(() -> mark.apply(condition))));
+    }
+
+    /**
+     * Throws {@link RedundantDeleteMarkerException} if a new delete marker would hide no object. While versioning is
+     * suspended, a marker on top of another one is still written, because it replaces the key's older null version.
+     */
+    private void requireEffect(@Nullable ObjectVersion current) {
+        if (current == null || current.deleteMarker() && bucket.versioning() == Versioning.ENABLED) {
+            throw new RedundantDeleteMarkerException();
+        }
+    }
+
+    /**
+     * Runs {@code mark}, which adds a delete marker to a key that has no current object. If the marker would exceed a
+     * quota, omits it and still succeeds, because the key already appears deleted.
+     */
+    private CompletableFuture<DeleteResult> ifQuotasAdmit(Supplier<CompletableFuture<DeleteResult>> mark) {
+        return counted(1, 0, upload -> mark.get())
+                .exceptionallyCompose(
+                        error -> Futures.cause(error) instanceof S3Exception e && e.error() == S3Error.QUOTA_EXCEEDED
+                                ? CompletableFuture.completedFuture(new DeleteResult(null, null))
+                                : CompletableFuture.failedFuture(error));
+    }
+
+    /** Aborts the insertion of a delete marker because the key has no current object that the marker would hide. */
+    private static final class RedundantDeleteMarkerException extends RuntimeException {}
+
+    /**
+     * Deletes a version permanently. Fails with PreconditionFailed if its position among the key's versions no longer
+     * matches {@code rank}.
+     */
+    public CompletableFuture<DeleteResult> deleteVersion(
+            Bytes key, String versionId, RequiredVersionPosition rank, Consumer<@Nullable ObjectVersion> condition) {
+        return index.delete(key, versionId, rank, condition);
+    }
+
+    /**
+     * Updates a version's metadata, such as its tags or ACL. Fails with NoSuchKey or NoSuchVersion if it does not
+     * exist.
+     */
+    public CompletableFuture<ObjectVersion> update(
+            Bytes key, @Nullable String versionId, UnaryOperator<ObjectVersion> edit) {
+        return index.update(key, versionId, (version, change) -> edit.apply(version));
+    }
+
+    /** Wraps a version's data key with the primary key, if the version exists. Events and other zones are not told. */
+    public CompletableFuture<Void> rewrap(Bytes key, String versionId, KeySet keys) {
+        return index.unobserved()
+                .update(key, versionId, (version, change) -> WrappedDataKey.rewrapped(version, keys))
+                .thenAccept(x -> {})
+                .exceptionallyCompose(
+                        error -> Futures.cause(error) instanceof S3Exception e && e.error() == S3Error.NO_SUCH_VERSION
+                                ? CompletableFuture.allOf()
+                                : CompletableFuture.failedFuture(error));
+    }
+
+    /**
+     * Moves a version's data to another storage class. Fails with PreconditionFailed or OperationAborted if the version
+     * has changed since it was read.
+     */
+    public CompletableFuture<ObjectVersion> transition(Bytes key, ObjectVersion version, String storageClass) {
+        return mover(key).transition(version, storageClass);
+    }
+
+    /** Returns a mover for one move of blobs that belong to a key. */
+    public BlobMover mover(Bytes key) {
+        return new BlobMover(store, index, bucket.id(), key);
+    }
+
+    public CompletableFuture<ObjectListing> list(ObjectListing.Query range) {
+        return ObjectListing.objects(index.table(), range);
+    }
+
+    public CompletableFuture<ObjectListing> listVersions(ObjectListing.Query range) {
+        return ObjectListing.versions(index.table(), range);
+    }
+
+    /** Returns the multipart uploads of this bucket. */
+    public MultipartUploads uploads() {
+        return new MultipartUploads(this, bucket.id(), index);
+    }
+
+    /** Returns the bucket's usage. */
+    public CompletableFuture<StorageUsage> usage() {
+        return index.table().counters().thenApply(StorageUsage::of);
+    }
+}

@@ -1,0 +1,87 @@
+package io.spirula.rgw.storage;
+
+import io.spirula.common.env.Clock;
+import io.spirula.rgw.backtrace.BlobOwner;
+import java.math.BigInteger;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.random.RandomGenerator;
+
+/** Generates the ids of buckets, blobs and uploads, and the sort keys of object versions. */
+record IdGenerator(Clock clock, RandomGenerator random) {
+    /** Returns 32 random hexadecimal digits. */
+    String unique() {
+        return hex(random.nextLong()) + hex(random.nextLong());
+    }
+
+    /** Returns the id of a new blob of a bucket. */
+    String blob(String bucketId) {
+        return BlobOwner.idPrefix(bucketId) + unique();
+    }
+
+    /**
+     * Returns the sort key of a new object version. Newer versions have lower keys, so the result is less than
+     * {@code newest}, even if the clock was set back.
+     *
+     * @param newest the sort key of the object's newest version; empty if there is none
+     */
+    String order(String newest) {
+        Instant now = now();
+        long time = Long.MAX_VALUE - (now.getEpochSecond() * 1_000_000 + now.getNano() / 1000);
+        if (!newest.isEmpty()) {
+            time = Math.min(time, timeJustAfter(newest));
+        }
+        return hex(time) + hex(random.nextLong());
+    }
+
+    /** Returns the sort key of a version that is one microsecond newer than the version with sort key {@code order}. */
+    String orderJustAfter(String order) {
+        return hex(timeJustAfter(order)) + hex(random.nextLong());
+    }
+
+    /** Returns the sort key that is newer than {@code order} by the least possible amount. */
+    static String successor(String order) {
+        return "%032x".formatted(new BigInteger(order, 16).subtract(BigInteger.ONE));
+    }
+
+    private static long timeJustAfter(String order) {
+        return HexFormat.fromHexDigitsToLong(order.substring(0, 16)) - 1;
+    }
+
+    /** Returns the modification time of something new. Lifecycle rules count from it, so it must not be too early. */
+    Instant now() {
+        return clock.latestNow();
+    }
+
+    /** Returns the time from which garbage collection counts. */
+    Instant steadyNow() {
+        return clock.steadyNow();
+    }
+
+    private static String hex(long value) {
+        return HexFormat.of().toHexDigits(value);
+    }
+
+    /** Returns a generator whose time of day stays the current one. */
+    IdGenerator frozen() {
+        Instant now = now();
+        Instant steady = steadyNow();
+        Clock stopped = new Clock() {
+            @Override
+            public Instant now() {
+                return now;
+            }
+
+            @Override
+            public Instant steadyNow() {
+                return steady;
+            }
+
+            @Override
+            public long nanoTime() {
+                return clock.nanoTime();
+            }
+        };
+        return new IdGenerator(stopped, random);
+    }
+}
