@@ -29,15 +29,15 @@
     <module>librados</module>
     <module>librados/admin</module>
     <module>librados/micrometer</module>
-    <module>rbd</module>
-    <module>mgr</module>
     <module>mon</module>
     <module>osd</module>
     <module>mds</module>
-    <module>rgw</module>
     <module>host/core</module>
-    <module>host/server</module>
     <module>testing/rados</module>
+    <module>rbd</module>
+    <module>mgr</module>
+    <module>rgw</module>
+    <module>host/server</module>
     <module>testing</module>
     <module>tools</module>
     <module>tools/packaging</module>
