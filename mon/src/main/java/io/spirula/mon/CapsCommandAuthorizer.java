@@ -1,15 +1,15 @@
 package io.spirula.mon;
 
+import io.spirula.common.admission.CommandAuthorizer;
+import io.spirula.common.admission.ConfigAccessPolicy;
 import io.spirula.common.auth.caps.MgrCaps;
 import io.spirula.common.auth.caps.MonCaps;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandSpec;
-import io.spirula.common.control.CommandAuthorizer;
-import io.spirula.common.control.ConfigAccessPolicy;
-import io.spirula.common.control.MgrModuleNames;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.mgrlink.MgrModuleIdentity;
+import io.spirula.common.mgrlink.MgrModuleNames;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
 import java.util.Map;

@@ -1,7 +1,9 @@
 package io.spirula.mon;
 
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 
+import io.spirula.common.admission.ClientRequestQueue;
+import io.spirula.common.admission.CommandAuthorizer;
 import io.spirula.common.auth.AuthenticatedPeer;
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandHandlerResult;
@@ -9,8 +11,6 @@ import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandSpec;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.IgnoredCommandArguments;
-import io.spirula.common.control.ClientRequestQueue;
-import io.spirula.common.control.CommandAuthorizer;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.env.Clock;

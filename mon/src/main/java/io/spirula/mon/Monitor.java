@@ -1,5 +1,6 @@
 package io.spirula.mon;
 
+import io.spirula.common.admission.CommandAuthorizer;
 import io.spirula.common.auth.AuthCaps;
 import io.spirula.common.auth.AuthenticatedPeer;
 import io.spirula.common.auth.MonAuthServer;
@@ -8,7 +9,6 @@ import io.spirula.common.auth.caps.MonCaps;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandTable;
-import io.spirula.common.control.CommandAuthorizer;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.LogRateLimiter;

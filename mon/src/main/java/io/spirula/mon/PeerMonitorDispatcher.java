@@ -1,6 +1,5 @@
 package io.spirula.mon;
 
-import io.spirula.common.control.ReportedDaemonConfigs;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.mgr.MgrReport;
@@ -15,6 +14,7 @@ import io.spirula.common.message.quorum.MonProbe;
 import io.spirula.common.message.quorum.MonScrub;
 import io.spirula.common.message.quorum.MonSync;
 import io.spirula.common.message.quorum.TimeCheck2;
+import io.spirula.common.mgrlink.ReportedDaemonConfigs;
 import io.spirula.common.msgr.Connection;
 import io.spirula.mon.auth.AuthService;
 import io.spirula.mon.health.DaemonSessionHealth;

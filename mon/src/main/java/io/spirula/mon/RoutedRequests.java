@@ -1,9 +1,9 @@
 package io.spirula.mon;
 
+import io.spirula.common.admission.ClientRequestQueue;
 import io.spirula.common.auth.AuthCaps;
 import io.spirula.common.auth.AuthenticatedPeer;
 import io.spirula.common.auth.caps.MonCaps;
-import io.spirula.common.control.ClientRequestQueue;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.env.Clock;
 import io.spirula.common.message.Message;

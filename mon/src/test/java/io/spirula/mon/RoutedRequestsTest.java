@@ -2,12 +2,12 @@ package io.spirula.mon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.common.admission.ClientRequestQueue;
 import io.spirula.common.auth.AuthCaps;
 import io.spirula.common.auth.AuthenticatedPeer;
 import io.spirula.common.command.Json;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.ClientRequestQueue;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.ManualReactor;
 import io.spirula.common.maps.mon.MonMap;

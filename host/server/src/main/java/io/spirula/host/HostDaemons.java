@@ -8,7 +8,7 @@ import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.MonHostParser;
 import io.spirula.common.config.RgwConf;
-import io.spirula.common.control.DeploymentMetadata;
+import io.spirula.common.deployment.DeploymentMetadata;
 import io.spirula.common.kms.SealedText;
 import io.spirula.common.store.DirectoryTreeDeleter;
 import io.spirula.common.types.EntityAddr;

@@ -2,7 +2,7 @@ package io.spirula.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.common.control.PoolSpaceUsage;
+import io.spirula.common.clusterstats.PoolSpaceUsage;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.message.op.OsdOp;

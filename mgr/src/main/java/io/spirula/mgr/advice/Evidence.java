@@ -1,7 +1,7 @@
 package io.spirula.mgr.advice;
 
 import io.spirula.common.config.HostName;
-import io.spirula.common.control.DeploymentMetadata;
+import io.spirula.common.deployment.DeploymentMetadata;
 import io.spirula.common.http.message.UriEncoding;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.OsdMap;

@@ -2,7 +2,7 @@ package io.spirula.mgr.advice;
 
 import static java.util.stream.Collectors.joining;
 
-import io.spirula.common.control.DeploymentMetadata;
+import io.spirula.common.deployment.DeploymentMetadata;
 import io.spirula.common.format.ShellWords;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.spirula.mgr.advice;
 
 import io.spirula.common.command.Json;
-import io.spirula.common.control.Runbook;
+import io.spirula.common.health.Runbook;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

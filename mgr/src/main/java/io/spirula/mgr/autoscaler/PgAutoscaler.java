@@ -1,7 +1,7 @@
 package io.spirula.mgr.autoscaler;
 
-import io.spirula.common.control.PoolLookup;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.lookup.PoolLookup;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.mgr.stats.PgMap;

@@ -7,7 +7,6 @@ import static io.spirula.common.config.MgrConf.MGR_TICK_PERIOD;
 import static io.spirula.common.config.MgrConf.TARGET_MAX_MISPLACED_RATIO;
 
 import io.spirula.common.config.Config;
-import io.spirula.common.control.PeriodicTrigger;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
@@ -16,6 +15,7 @@ import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
+import io.spirula.common.timer.PeriodicTrigger;
 import io.spirula.common.types.PgId;
 import io.spirula.mgr.cluster.ClusterView;
 import io.spirula.mgr.cluster.LocalMonitorClient;

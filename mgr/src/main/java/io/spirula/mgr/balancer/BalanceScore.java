@@ -1,8 +1,8 @@
 package io.spirula.mgr.balancer;
 
-import io.spirula.common.control.OsdWeightShares;
-import io.spirula.common.control.PoolLookup;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.balance.OsdWeightShares;
+import io.spirula.common.maps.lookup.PoolLookup;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.PgStats;

@@ -1,5 +1,6 @@
 package io.spirula.mgr.balancer;
 
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 import static io.spirula.common.config.MgrConf.MGR_BALANCER_ACTIVE;
 import static io.spirula.common.config.MgrConf.MGR_BALANCER_BEGIN_TIME;
 import static io.spirula.common.config.MgrConf.MGR_BALANCER_BEGIN_WEEKDAY;
@@ -11,22 +12,21 @@ import static io.spirula.common.config.MgrConf.MGR_BALANCER_SLEEP_INTERVAL;
 import static io.spirula.common.config.MgrConf.MGR_BALANCER_UPMAP_MAX_DEVIATION;
 import static io.spirula.common.config.MgrConf.MGR_BALANCER_UPMAP_MAX_OPTIMIZATIONS;
 import static io.spirula.common.config.MgrConf.TARGET_MAX_MISPLACED_RATIO;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.Json;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.PeriodicTrigger;
-import io.spirula.common.control.PoolLookup;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.format.TimeFormats;
 import io.spirula.common.maps.CephRelease;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.UpmapItem;
+import io.spirula.common.maps.lookup.PoolLookup;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.PgState;
+import io.spirula.common.timer.PeriodicTrigger;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.PgId;
 import io.spirula.mgr.cluster.ClusterView;

@@ -1,9 +1,9 @@
 package io.spirula.mgr.balancer;
 
-import io.spirula.common.control.OsdWeightShares;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.UpActing;
 import io.spirula.common.maps.UpmapItem;
+import io.spirula.common.maps.balance.OsdWeightShares;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.types.PgId;
 import io.spirula.crush.RulePlacementVerifier;

@@ -1,10 +1,10 @@
 package io.spirula.mgr.cluster;
 
+import io.spirula.common.admission.CommandAuthorizer;
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.CommandAuthorizer;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Logs;
 import io.spirula.common.env.Reactor;

@@ -1,10 +1,10 @@
 package io.spirula.mgr.daemon;
 
 import io.spirula.common.command.Json;
-import io.spirula.common.control.PoolLookup;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.lookup.PoolLookup;
 import io.spirula.common.message.osd.PgStatsReport;
 import io.spirula.common.mgrlink.ManagerReport;
 import io.spirula.common.mgrlink.MgrToMonInterface;

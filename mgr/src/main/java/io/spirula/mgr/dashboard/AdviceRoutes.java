@@ -5,9 +5,9 @@ import static io.spirula.common.config.MonConf.OSD_POOL_DEFAULT_CRUSH_RULE;
 import static io.spirula.common.config.MonConf.OSD_POOL_DEFAULT_SIZE;
 
 import io.spirula.common.admin.http.ApiError;
+import io.spirula.common.clusterstats.PoolSpaceUsage;
 import io.spirula.common.command.Json;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.PoolSpaceUsage;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.message.mon.LogEntry;

@@ -4,12 +4,12 @@ import static io.spirula.common.config.MgrConf.MGR_CERTIFICATE_WARN_PERIOD;
 
 import io.spirula.common.admin.http.BlockingHttpPort;
 import io.spirula.common.admin.http.ServerCertificate;
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.ReadBalanceScore;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.HealthCheck;
+import io.spirula.common.maps.balance.ReadBalanceScore;
 import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.console.ConsoleSite;

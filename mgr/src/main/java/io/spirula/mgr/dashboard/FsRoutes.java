@@ -2,10 +2,10 @@ package io.spirula.mgr.dashboard;
 
 import static io.spirula.common.admin.http.CallEffect.CHANGE;
 import static io.spirula.common.admin.http.CallEffect.READ;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.Json;
-import io.spirula.common.control.FsMapJson;
+import io.spirula.common.maps.dump.FsMapJson;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.types.Errno;
 import io.spirula.mgr.dashboard.account.Role.SecurityScope;

@@ -1,6 +1,6 @@
 package io.spirula.mgr.dashboard;
 
-import io.spirula.common.control.OsdIdParser;
+import io.spirula.common.maps.lookup.OsdIdParser;
 import io.spirula.mgr.cluster.ClusterView;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.spirula.mgr.dashboard;
 
+import io.spirula.common.clusterstats.PgStatsDelta;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.PgStatsDelta;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.stats.StoreStatfs;

@@ -3,8 +3,8 @@ package io.spirula.mgr.dashboard;
 import static io.spirula.common.admin.http.CallEffect.READ;
 
 import io.spirula.common.admin.ReportedCephVersion;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.console.OidcLogin;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -2,21 +2,21 @@ package io.spirula.mgr.dashboard;
 
 import static io.spirula.common.admin.http.CallEffect.CHANGE;
 import static io.spirula.common.admin.http.CallEffect.READ;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 import static io.spirula.mgr.dashboard.RouteParameter.Type.BOOLEAN;
 import static io.spirula.mgr.dashboard.RouteParameter.Type.INTEGER;
 import static io.spirula.mgr.dashboard.RouteParameter.Type.STRING;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.admin.http.ApiError;
+import io.spirula.common.clusterstats.PgStatsDelta;
+import io.spirula.common.clusterstats.PoolSpaceUsage;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.IgnoredCommandArguments;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.ClusterMapJson;
-import io.spirula.common.control.CommandOutputFormats;
-import io.spirula.common.control.PgStatsDelta;
-import io.spirula.common.control.PoolSpaceUsage;
-import io.spirula.common.control.ReadBalanceScore;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.balance.ReadBalanceScore;
+import io.spirula.common.maps.dump.ClusterMapJson;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.ObjectStats.Counter;

@@ -1,13 +1,13 @@
 package io.spirula.mgr.dashboard;
 
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.aws.AwsCredentials;
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
-import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.http.client.ClientTls;
 import io.spirula.common.json.Jackson;

@@ -1,11 +1,11 @@
 package io.spirula.mgr.dashboard;
 
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
 
 import io.spirula.common.admin.http.ServerCertificate;
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
-import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.mgr.cluster.ModuleConfigKeyStore;

@@ -3,13 +3,13 @@ package io.spirula.mgr.dashboard;
 import static io.spirula.common.admin.http.CallEffect.READ;
 
 import io.spirula.common.admin.OptionHelpFormatter;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
 import io.spirula.common.config.Option;
 import io.spirula.common.config.OptionTable;
-import io.spirula.common.control.CommandOutputFormats;
-import io.spirula.common.control.MgrModuleNames;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdTree;
+import io.spirula.common.mgrlink.MgrModuleNames;
 import io.spirula.common.mgrlink.MonitorStateSnapshot;
 import io.spirula.crush.Bucket;
 import io.spirula.crush.CrushMap;

@@ -2,7 +2,7 @@ package io.spirula.mgr.dashboard;
 
 import static io.spirula.common.admin.http.CallEffect.CHANGE;
 import static io.spirula.common.admin.http.CallEffect.READ;
-import static io.spirula.common.control.CommandPreconditions.orMissing;
+import static io.spirula.common.command.CommandPreconditions.orMissing;
 import static io.spirula.mgr.dashboard.RouteParameter.Type.ARRAY;
 import static io.spirula.mgr.dashboard.RouteParameter.Type.BOOLEAN;
 import static io.spirula.mgr.dashboard.RouteParameter.Type.INTEGER;

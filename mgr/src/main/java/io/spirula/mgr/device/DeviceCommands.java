@@ -1,14 +1,14 @@
 package io.spirula.mgr.device;
 
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
 import static io.spirula.common.config.MgrConf.MGR_DEVICEHEALTH_ENABLE_MONITORING;
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
 
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.device.SmartReport;
 import io.spirula.common.format.TextTable;
 import io.spirula.common.types.Errno;

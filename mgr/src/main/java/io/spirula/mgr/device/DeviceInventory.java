@@ -4,10 +4,10 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
 import io.spirula.common.command.CommandInvocation;
-import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.device.SmartReport;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.OsdState;
+import io.spirula.common.maps.lookup.OsdIdParser;
 import io.spirula.mgr.cluster.ClusterView;
 import io.spirula.mgr.stats.SmartReports;
 import java.time.Duration;

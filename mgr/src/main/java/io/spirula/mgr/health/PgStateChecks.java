@@ -2,10 +2,10 @@ package io.spirula.mgr.health;
 
 import static io.spirula.common.config.MonConf.MON_PG_STUCK_THRESHOLD;
 
-import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.env.ClockGuard;
 import io.spirula.common.format.TimeFormats;
 import io.spirula.common.maps.HealthCheck;
+import io.spirula.common.maps.lookup.OsdIdParser;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.PgState;

@@ -9,8 +9,8 @@ import static io.spirula.common.config.MonConf.MON_WARN_ON_POOL_NO_APP;
 import static io.spirula.common.config.MonConf.MON_WARN_ON_TOO_FEW_OSDS;
 import static io.spirula.common.config.MonConf.OSD_POOL_DEFAULT_SIZE;
 
-import io.spirula.common.control.HealthWarningFactory;
 import io.spirula.common.format.NumberFormats;
+import io.spirula.common.health.HealthWarningFactory;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.pg.ObjectStats;

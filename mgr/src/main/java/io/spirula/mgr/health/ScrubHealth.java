@@ -6,8 +6,8 @@ import static io.spirula.common.config.MonConf.MON_WARN_PG_NOT_SCRUBBED_RATIO;
 import static io.spirula.common.config.ScrubConf.OSD_DEEP_SCRUB_INTERVAL;
 import static io.spirula.common.config.ScrubConf.OSD_SCRUB_MAX_INTERVAL;
 
-import io.spirula.common.control.HealthWarningFactory;
 import io.spirula.common.format.TimeFormats;
+import io.spirula.common.health.HealthWarningFactory;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.pg.LastScrubStamps;

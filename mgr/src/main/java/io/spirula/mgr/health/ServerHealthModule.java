@@ -1,7 +1,7 @@
 package io.spirula.mgr.health;
 
 import io.spirula.common.command.CommandInvocation;
-import io.spirula.common.control.DeploymentMetadata;
+import io.spirula.common.deployment.DeploymentMetadata;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.mgr.cluster.ClusterView;

@@ -1,17 +1,17 @@
 package io.spirula.mgr.module;
 
-import static io.spirula.common.control.CommandPreconditions.orInvalid;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.command.CommandPreconditions.orInvalid;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandTable;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.MgrModuleNames;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.LogRateLimiter;
+import io.spirula.common.mgrlink.MgrModuleNames;
 import io.spirula.common.types.Errno;
 import io.spirula.mgr.cluster.LocalMonitorClient;
 import java.time.DateTimeException;

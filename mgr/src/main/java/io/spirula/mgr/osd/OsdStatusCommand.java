@@ -2,11 +2,11 @@ package io.spirula.mgr.osd;
 
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
-import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.format.NumberFormats;
 import io.spirula.common.format.TextTable;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdState;
+import io.spirula.common.maps.lookup.OsdIdParser;
 import io.spirula.common.pg.stats.StoreStatfs;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushMap;

@@ -1,16 +1,16 @@
 package io.spirula.mgr.osd;
 
+import io.spirula.common.clusterstats.ClusterUsageSummary;
+import io.spirula.common.clusterstats.PgStatsDelta;
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.ClusterMapJson;
-import io.spirula.common.control.ClusterUsageSummary;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputFormats;
-import io.spirula.common.control.PgStatsDelta;
-import io.spirula.common.control.PoolLookup;
 import io.spirula.common.format.TextTable;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.dump.ClusterMapJson;
+import io.spirula.common.maps.lookup.PoolLookup;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.mgr.cluster.ClusterView;

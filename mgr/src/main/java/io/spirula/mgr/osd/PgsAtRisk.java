@@ -1,6 +1,6 @@
 package io.spirula.mgr.osd;
 
-import io.spirula.common.control.CommandOutputFormats;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.maps.OsdInfo;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.pg.ObjectStats;

@@ -1,22 +1,22 @@
 package io.spirula.mgr.osd;
 
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 import static io.spirula.common.config.MonConf.MON_REWEIGHT_MAX_CHANGE;
 import static io.spirula.common.config.MonConf.MON_REWEIGHT_MAX_OSDS;
 import static io.spirula.common.config.MonConf.MON_REWEIGHT_MIN_BYTES_PER_OSD;
 import static io.spirula.common.config.MonConf.MON_REWEIGHT_MIN_PGS_PER_OSD;
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputFormats;
-import io.spirula.common.control.PgDistributionStats;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.maps.OsdMapIncremental;
+import io.spirula.common.maps.balance.PgDistributionStats;
 import io.spirula.common.pg.stats.StoreStatfs;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushMap;

@@ -1,11 +1,11 @@
 package io.spirula.mgr.osd;
 
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.format.NumberFormats;
 import io.spirula.common.maps.OsdMap;

@@ -1,17 +1,17 @@
 package io.spirula.mgr.pg;
 
+import io.spirula.common.clusterstats.ClusterUsageSummary;
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.ClusterUsageSummary;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputFormats;
-import io.spirula.common.control.OsdIdParser;
-import io.spirula.common.control.TableColumns;
+import io.spirula.common.command.TableColumns;
 import io.spirula.common.format.NumberFormats;
 import io.spirula.common.format.TextTable;
 import io.spirula.common.format.TimeFormats;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.lookup.OsdIdParser;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.PgStats;

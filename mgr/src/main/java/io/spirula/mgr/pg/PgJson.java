@@ -1,8 +1,8 @@
 package io.spirula.mgr.pg;
 
+import io.spirula.common.clusterstats.PgStatsDelta;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.CommandOutputFormats;
-import io.spirula.common.control.PgStatsDelta;
 import io.spirula.common.format.TimeFormats;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.pg.ObjectStats;

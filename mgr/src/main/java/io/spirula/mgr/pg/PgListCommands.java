@@ -1,18 +1,18 @@
 package io.spirula.mgr.pg;
 
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
 import static io.spirula.common.config.MonConf.MON_PG_STUCK_THRESHOLD;
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
 
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputFormats;
-import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.lookup.OsdIdParser;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.PgState;

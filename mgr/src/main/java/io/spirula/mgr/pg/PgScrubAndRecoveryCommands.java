@@ -1,15 +1,15 @@
 package io.spirula.mgr.pg;
 
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputFormats;
-import io.spirula.common.control.OsdIdParser;
-import io.spirula.common.control.PoolLookup;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.lookup.OsdIdParser;
+import io.spirula.common.maps.lookup.PoolLookup;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.pg.OsdForceRecovery;
 import io.spirula.common.message.pg.OsdScrub2;

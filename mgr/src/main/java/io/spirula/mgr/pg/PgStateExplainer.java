@@ -1,11 +1,11 @@
 package io.spirula.mgr.pg;
 
-import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.format.TimeFormats;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapFlag;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.maps.UpActing;
+import io.spirula.common.maps.lookup.OsdIdParser;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.pg.ObjectStats.Counter;

@@ -1,9 +1,9 @@
 package io.spirula.mgr.pg;
 
-import io.spirula.common.control.OsdIdParser;
-import io.spirula.common.control.TableColumns;
+import io.spirula.common.command.TableColumns;
 import io.spirula.common.format.TextTable;
 import io.spirula.common.format.TimeFormats;
+import io.spirula.common.maps.lookup.OsdIdParser;
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;

@@ -1,9 +1,9 @@
 package io.spirula.mgr.progress;
 
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.format.TimeFormats;
 import io.spirula.common.mgrlink.ManagerReport;
 import io.spirula.mgr.cluster.LocalMonitorClient;

@@ -1,10 +1,10 @@
 package io.spirula.mgr.progress;
 
-import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.ClockGuard;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapEntry;
+import io.spirula.common.maps.lookup.OsdIdParser;
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;

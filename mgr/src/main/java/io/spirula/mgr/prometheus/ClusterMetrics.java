@@ -1,6 +1,5 @@
 package io.spirula.mgr.prometheus;
 
-import io.spirula.common.control.MgrModuleNames;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.maps.OsdMapFlag;
@@ -10,6 +9,7 @@ import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.metrics.text.Labels;
 import io.spirula.common.metrics.text.MetricType;
 import io.spirula.common.metrics.text.PrometheusTextWriter;
+import io.spirula.common.mgrlink.MgrModuleNames;
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.stats.StoreStatfs;
 import io.spirula.common.types.EntityAddrs;

@@ -1,6 +1,6 @@
 package io.spirula.mgr.prometheus;
 
-import io.spirula.common.control.CommandOutputFormats;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.common.metrics.text.Labels;

@@ -1,6 +1,6 @@
 package io.spirula.mgr.prometheus;
 
-import io.spirula.common.control.PoolSpaceUsage;
+import io.spirula.common.clusterstats.PoolSpaceUsage;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.metrics.text.Labels;
 import io.spirula.common.metrics.text.MetricType;

@@ -1,12 +1,12 @@
 package io.spirula.mgr.prometheus;
 
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandHandler;
 import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputFormats;
-import io.spirula.common.control.MgrModuleNames;
-import io.spirula.common.control.UnsupportedFeatureCommands;
+import io.spirula.common.command.UnsupportedFeatureCommands;
+import io.spirula.common.mgrlink.MgrModuleNames;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;

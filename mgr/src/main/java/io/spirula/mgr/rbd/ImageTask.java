@@ -1,8 +1,8 @@
 package io.spirula.mgr.rbd;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.json.Jackson;
 import io.spirula.rbd.internal.ImageSpec;

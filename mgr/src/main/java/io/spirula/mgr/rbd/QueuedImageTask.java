@@ -1,8 +1,8 @@
 package io.spirula.mgr.rbd;
 
 import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.CommandOutputFormats;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;

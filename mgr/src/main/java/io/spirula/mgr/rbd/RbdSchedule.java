@@ -1,8 +1,8 @@
 package io.spirula.mgr.rbd;
 
-import static io.spirula.common.control.CommandPreconditions.parsed;
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.parsed;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.Json;

@@ -1,11 +1,11 @@
 package io.spirula.mgr.rbd;
 
 import io.spirula.common.config.Config;
-import io.spirula.common.control.MgrModuleNames;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.message.mgr.RbdImageIoStats;
 import io.spirula.common.message.mon.LogEntry;
+import io.spirula.common.mgrlink.MgrModuleNames;
 import io.spirula.mgr.cluster.ClusterView;
 import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.cluster.ModuleConfigKeyStore;

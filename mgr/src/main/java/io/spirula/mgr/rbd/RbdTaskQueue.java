@@ -1,6 +1,6 @@
 package io.spirula.mgr.rbd;
 
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandInvocation;

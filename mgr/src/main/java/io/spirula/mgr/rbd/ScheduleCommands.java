@@ -1,12 +1,12 @@
 package io.spirula.mgr.rbd;
 
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.env.Clock;
 import io.spirula.common.types.Errno;
 import io.spirula.mgr.cluster.ClusterView;

@@ -1,7 +1,7 @@
 package io.spirula.mgr.stats;
 
-import io.spirula.common.control.ReportedDaemonConfigs;
 import io.spirula.common.env.Clock;
+import io.spirula.common.mgrlink.ReportedDaemonConfigs;
 
 /** The manager's in-memory stores for all data that daemons report. They are empty when a manager becomes active. */
 public record DaemonReports(

@@ -1,8 +1,8 @@
 package io.spirula.mgr.stats;
 
-import io.spirula.common.control.PgMapDigest;
-import io.spirula.common.control.PgStatsDelta;
-import io.spirula.common.control.StatsReportFilter;
+import io.spirula.common.clusterstats.PgMapDigest;
+import io.spirula.common.clusterstats.PgStatsDelta;
+import io.spirula.common.clusterstats.StatsReportFilter;
 import io.spirula.common.env.ClockGuard;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;

@@ -2,8 +2,8 @@ package io.spirula.mgr.stats;
 
 import io.spirula.common.admin.ReportedCephVersion;
 import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.env.Clock;
 import io.spirula.common.format.TimeFormats;
 import io.spirula.common.mgrlink.GatewayStatusKeys;

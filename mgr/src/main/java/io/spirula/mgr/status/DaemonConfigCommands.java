@@ -1,20 +1,20 @@
 package io.spirula.mgr.status;
 
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
-import static io.spirula.common.control.CommandPreconditions.orMissing;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.orMissing;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 
+import io.spirula.common.admission.ConfigAccessPolicy;
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.Option;
 import io.spirula.common.config.OptionTable;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputFormats;
-import io.spirula.common.control.ConfigAccessPolicy;
-import io.spirula.common.control.ReportedDaemonConfigs;
 import io.spirula.common.format.TextTable;
+import io.spirula.common.mgrlink.ReportedDaemonConfigs;
 import io.spirula.common.types.Errno;
 import io.spirula.mgr.cluster.ClusterView;
 import java.util.ArrayList;

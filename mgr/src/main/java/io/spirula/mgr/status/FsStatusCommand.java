@@ -1,10 +1,10 @@
 package io.spirula.mgr.status;
 
+import io.spirula.common.clusterstats.PoolSpaceUsage;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.CommandOutputFormats;
-import io.spirula.common.control.PoolSpaceUsage;
 import io.spirula.common.format.NumberFormats;
 import io.spirula.common.format.TextTable;
 import io.spirula.common.maps.fs.FsMap;

@@ -1,11 +1,11 @@
 package io.spirula.mgr.status;
 
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
 
+import io.spirula.common.clusterstats.PgStatsDelta;
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.PgStatsDelta;
 import io.spirula.common.format.NumberFormats;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.mgr.stats.PgMap;

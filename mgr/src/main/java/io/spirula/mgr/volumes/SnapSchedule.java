@@ -1,7 +1,7 @@
 package io.spirula.mgr.volumes;
 
-import static io.spirula.common.control.CommandPreconditions.parsed;
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.parsed;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.command.Json;

@@ -1,8 +1,8 @@
 package io.spirula.mgr.volumes;
 
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 import static io.spirula.common.config.MgrConf.MGR_SNAP_SCHEDULE_ALLOW_M_GRANULARITY;
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.caps.MdsCaps;

@@ -1,7 +1,7 @@
 package io.spirula.mgr.volumes;
 
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.Json;
 import io.spirula.common.types.Errno;

@@ -1,16 +1,16 @@
 package io.spirula.mgr.volumes;
 
+import static io.spirula.common.command.CommandPreconditions.orMissing;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 import static io.spirula.common.config.MonConf.MON_ALLOW_POOL_DELETE;
-import static io.spirula.common.control.CommandPreconditions.orMissing;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
+import io.spirula.common.clusterstats.PoolSpaceUsage;
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.CommandOutputFormats;
-import io.spirula.common.control.PoolSpaceUsage;
 import io.spirula.common.env.Futures;
 import io.spirula.common.format.NumberFormats;
 import io.spirula.common.maps.fs.FsMap;

@@ -1,7 +1,7 @@
 package io.spirula.mgr.webhook;
 
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
-import static io.spirula.common.control.CommandPreconditions.orInvalid;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.orInvalid;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.auth.CryptoKey;

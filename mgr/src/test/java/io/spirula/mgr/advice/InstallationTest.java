@@ -2,7 +2,7 @@ package io.spirula.mgr.advice;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.common.control.DeploymentMetadata;
+import io.spirula.common.deployment.DeploymentMetadata;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

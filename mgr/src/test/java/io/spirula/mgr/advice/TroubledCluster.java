@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.auth.caps.MonCaps;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.ClusterHealth;
+import io.spirula.common.health.ClusterHealth;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.message.mon.LogEntry;

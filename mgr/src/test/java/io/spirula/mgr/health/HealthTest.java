@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.Racks;
+import io.spirula.common.maps.lookup.OsdIdParser;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.message.mgr.DaemonHealthMetric;
 import io.spirula.common.message.osd.PgStatsReport;

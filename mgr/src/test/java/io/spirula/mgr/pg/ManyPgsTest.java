@@ -3,8 +3,8 @@ package io.spirula.mgr.pg;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.spirula.common.clusterstats.StatsReportFilter;
 import io.spirula.common.command.CommandException;
-import io.spirula.common.control.StatsReportFilter;
 import io.spirula.common.env.ManualReactor;
 import io.spirula.common.maps.InitialOsdMap;
 import io.spirula.common.maps.OsdMap;

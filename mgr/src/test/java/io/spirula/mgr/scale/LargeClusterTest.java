@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdState;
+import io.spirula.common.maps.lookup.OsdIdParser;
 import io.spirula.common.message.osd.OsdAlive;
 import io.spirula.common.message.osd.OsdFull;
 import io.spirula.common.types.EntityName;

@@ -1,9 +1,9 @@
 package io.spirula.mgr.scale;
 
-import io.spirula.common.control.OsdIdParser;
-import io.spirula.common.control.StatsReportFilter;
+import io.spirula.common.clusterstats.StatsReportFilter;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMapEntry;
+import io.spirula.common.maps.lookup.OsdIdParser;
 import io.spirula.common.message.CompatSet;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.mgr.DaemonHealthMetric;

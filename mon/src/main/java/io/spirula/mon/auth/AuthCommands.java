@@ -1,8 +1,8 @@
 package io.spirula.mon.auth;
 
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
-import static io.spirula.common.control.CommandPreconditions.orMissing;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.orMissing;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 
 import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.EntityAuth;
@@ -12,12 +12,12 @@ import io.spirula.common.auth.UnknownKeyType;
 import io.spirula.common.auth.caps.CapsSyntaxException;
 import io.spirula.common.auth.caps.CapsValidator;
 import io.spirula.common.auth.caps.MonCaps;
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.env.TextFile;

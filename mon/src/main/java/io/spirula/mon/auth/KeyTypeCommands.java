@@ -1,16 +1,16 @@
 package io.spirula.mon.auth;
 
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
-import static io.spirula.common.control.CommandPreconditions.orMissing;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.orMissing;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.KeyType;
 import io.spirula.common.auth.KeyTypePolicy;
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
-import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.format.ShellWords;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.types.EntityName;

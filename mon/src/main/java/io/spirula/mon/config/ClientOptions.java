@@ -2,8 +2,8 @@ package io.spirula.mon.config;
 
 import static io.spirula.common.config.GlobalConf.MS_CLIENT_MODE;
 
+import io.spirula.common.admission.ConfigAccessPolicy;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.ConfigAccessPolicy;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.mon.session.MonSession;

@@ -1,21 +1,21 @@
 package io.spirula.mon.config;
 
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
-import static io.spirula.common.control.CommandPreconditions.orInvalid;
-import static io.spirula.common.control.CommandPreconditions.orMissing;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.orInvalid;
+import static io.spirula.common.command.CommandPreconditions.orMissing;
 
 import io.spirula.common.admin.OptionHelpFormatter;
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
 import io.spirula.common.config.InvalidOptionValue;
 import io.spirula.common.config.Option;
 import io.spirula.common.config.OptionSupportCheck;
 import io.spirula.common.config.OptionTable;
 import io.spirula.common.config.OptionType;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.format.TextTable;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.types.EntityName;

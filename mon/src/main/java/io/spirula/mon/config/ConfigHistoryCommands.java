@@ -1,7 +1,8 @@
 package io.spirula.mon.config;
 
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
 
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
@@ -11,7 +12,6 @@ import io.spirula.common.config.InvalidOptionValue;
 import io.spirula.common.config.Option;
 import io.spirula.common.config.OptionSupportCheck;
 import io.spirula.common.config.OptionTable;
-import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.env.TextFile;
 import io.spirula.common.format.TimeFormats;
 import io.spirula.common.types.Errno;

@@ -1,9 +1,9 @@
 package io.spirula.mon.config;
 
+import io.spirula.common.admission.ConfigAccessPolicy;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.OptionSupportCheck;
-import io.spirula.common.control.ConfigAccessPolicy;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;

@@ -1,13 +1,13 @@
 package io.spirula.mon.crush;
 
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
-import static io.spirula.common.control.CommandPreconditions.orMissing;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.orMissing;
 
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputFormats;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushEditException;
 import io.spirula.crush.CrushEditor;

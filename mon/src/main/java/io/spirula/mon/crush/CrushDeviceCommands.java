@@ -1,17 +1,17 @@
 package io.spirula.mon.crush;
 
+import static io.spirula.common.command.CommandPreconditions.orMissing;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 import static io.spirula.common.config.OsdConf.OSD_CRUSH_UPDATE_WEIGHT_SET;
-import static io.spirula.common.control.CommandPreconditions.orMissing;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputFormats;
-import io.spirula.common.control.OsdIdParser;
+import io.spirula.common.maps.lookup.OsdIdParser;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushEditor;
 import io.spirula.mon.osdmap.OsdmapService;

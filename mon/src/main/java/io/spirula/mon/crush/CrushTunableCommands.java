@@ -1,14 +1,14 @@
 package io.spirula.mon.crush;
 
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
 
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.ClusterMapJson;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputFormats;
+import io.spirula.common.maps.dump.ClusterMapJson;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushDump;
 import io.spirula.crush.CrushEditor;

@@ -1,13 +1,13 @@
 package io.spirula.mon.crush;
 
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
-import static io.spirula.common.control.CommandPreconditions.orMissing;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.orMissing;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
-import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.maps.CephRelease;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.Errno;

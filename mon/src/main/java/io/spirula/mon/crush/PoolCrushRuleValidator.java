@@ -1,7 +1,7 @@
 package io.spirula.mon.crush;
 
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
-import static io.spirula.common.control.CommandPreconditions.orInvalid;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.orInvalid;
 
 import io.spirula.common.command.CommandException;
 import io.spirula.common.maps.CephRelease;

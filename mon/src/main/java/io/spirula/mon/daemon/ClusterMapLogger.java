@@ -1,9 +1,9 @@
 package io.spirula.mon.daemon;
 
-import io.spirula.common.control.CommandOutputFormats;
-import io.spirula.common.control.FsMapText;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.format.TimeFormats;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.dump.FsMapText;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.maps.mgr.MgrMap;
 import io.spirula.common.maps.mon.MonMap;

@@ -2,14 +2,13 @@ package io.spirula.mon.daemon;
 
 import static io.spirula.common.config.MgrConf.MGR_NAME;
 
+import io.spirula.common.admission.CommandAuthorizer;
 import io.spirula.common.auth.caps.MonCaps;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.CommandAuthorizer;
-import io.spirula.common.control.ReportedDaemonConfigs;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.mgr.MgrMap;
 import io.spirula.common.message.Message;
@@ -22,6 +21,7 @@ import io.spirula.common.mgrlink.MgrToMonInterface;
 import io.spirula.common.mgrlink.MonToMgrInterface;
 import io.spirula.common.mgrlink.MonitorStateChange;
 import io.spirula.common.mgrlink.MonitorStateSnapshot;
+import io.spirula.common.mgrlink.ReportedDaemonConfigs;
 import io.spirula.common.monclient.ClusterLogClient;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;

@@ -1,7 +1,7 @@
 package io.spirula.mon.daemon;
 
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
-import static io.spirula.common.control.CommandPreconditions.orMissing;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.orMissing;
 
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.KeyType;

@@ -1,5 +1,6 @@
 package io.spirula.mon.daemon;
 
+import io.spirula.common.admission.CommandAuthorizer;
 import io.spirula.common.auth.AuthCaps;
 import io.spirula.common.auth.AuthMethod;
 import io.spirula.common.auth.AuthSettings;
@@ -9,7 +10,6 @@ import io.spirula.common.auth.caps.MonCaps;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandTable;
-import io.spirula.common.control.CommandAuthorizer;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.Command;
 import io.spirula.common.message.Message;

@@ -1,9 +1,9 @@
 package io.spirula.mon.daemon;
 
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.ReadBalanceScore;
 import io.spirula.common.env.Clock;
+import io.spirula.common.maps.balance.ReadBalanceScore;
 import io.spirula.mon.PaxosServices;
 import io.spirula.mon.auth.AuthCommands;
 import io.spirula.mon.auth.KeyTypeCommands;

@@ -1,9 +1,9 @@
 package io.spirula.mon.daemon;
 
-import io.spirula.common.control.OsdIdParser;
-import io.spirula.common.control.ReportedDaemonConfigs;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.lookup.OsdIdParser;
 import io.spirula.common.mgrlink.MonitorStateSnapshot;
+import io.spirula.common.mgrlink.ReportedDaemonConfigs;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Uuid;
 import io.spirula.mon.auth.AuthService;

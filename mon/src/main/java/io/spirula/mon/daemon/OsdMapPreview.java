@@ -1,6 +1,6 @@
 package io.spirula.mon.daemon;
 
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
 
 import io.spirula.common.command.ArgumentSpec;
 import io.spirula.common.command.CommandException;

@@ -6,10 +6,10 @@ import static io.spirula.common.config.MonConf.MON_WARN_ON_INSECURE_GLOBAL_ID_RE
 import static io.spirula.common.config.MonConf.MON_WARN_ON_OSD_DOWN_OUT_INTERVAL_ZERO;
 
 import io.spirula.common.config.Config;
-import io.spirula.common.control.HealthWarningFactory;
-import io.spirula.common.control.ReportedDaemonConfigs;
+import io.spirula.common.health.HealthWarningFactory;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.mon.MonMap;
+import io.spirula.common.mgrlink.ReportedDaemonConfigs;
 import io.spirula.mon.monitors.QuorumCommands;
 import io.spirula.mon.monmap.MonmapService;
 import io.spirula.mon.quorum.QuorumStatus;

@@ -1,6 +1,5 @@
 package io.spirula.mon.election;
 
-import io.spirula.common.control.SingleTaskTimer;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.CephRelease;
@@ -8,6 +7,7 @@ import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.quorum.MonElection;
 import io.spirula.common.message.quorum.MonFeatures;
+import io.spirula.common.timer.SingleTaskTimer;
 import io.spirula.mon.store.AsyncStoreCommitter;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;

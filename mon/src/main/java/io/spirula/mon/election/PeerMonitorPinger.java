@@ -1,10 +1,10 @@
 package io.spirula.mon.election;
 
-import io.spirula.common.control.SingleTaskTimer;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.quorum.MonPing;
+import io.spirula.common.timer.SingleTaskTimer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.SortedMap;

@@ -1,8 +1,8 @@
 package io.spirula.mon.failure;
 
-import io.spirula.common.control.OsdSubtrees;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdXInfo;
+import io.spirula.common.maps.lookup.OsdSubtrees;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

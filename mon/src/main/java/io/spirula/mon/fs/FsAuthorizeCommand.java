@@ -1,7 +1,7 @@
 package io.spirula.mon.fs;
 
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.caps.MonCaps;

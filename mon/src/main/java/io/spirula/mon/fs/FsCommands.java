@@ -1,16 +1,16 @@
 package io.spirula.mon.fs;
 
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
-import static io.spirula.common.control.CommandPreconditions.orMissing;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
-import static io.spirula.common.control.CommandPreconditions.requireSure;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.orMissing;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
+import static io.spirula.common.command.CommandPreconditions.requireSure;
 
 import io.spirula.common.auth.EntityAuth;
+import io.spirula.common.clusterstats.PgMapDigest;
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.PgMapDigest;
 import io.spirula.common.encoding.SortedCollections;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.fs.FsMap;

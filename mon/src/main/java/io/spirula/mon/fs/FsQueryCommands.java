@@ -1,18 +1,18 @@
 package io.spirula.mon.fs;
 
-import static io.spirula.common.control.CommandPreconditions.orMissing;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.command.CommandPreconditions.orMissing;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.ClusterMapJson;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputFormats;
-import io.spirula.common.control.FsMapJson;
-import io.spirula.common.control.FsMapText;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.dump.ClusterMapJson;
+import io.spirula.common.maps.dump.FsMapJson;
+import io.spirula.common.maps.dump.FsMapText;
 import io.spirula.common.maps.fs.FsFeatures;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.maps.fs.MdsInfo;

@@ -1,14 +1,14 @@
 package io.spirula.mon.fs;
 
-import static io.spirula.common.control.CommandPreconditions.orInvalid;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
-import static io.spirula.common.control.CommandPreconditions.requireSure;
+import static io.spirula.common.command.CommandPreconditions.orInvalid;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
+import static io.spirula.common.command.CommandPreconditions.requireSure;
 
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.FsMapText;
+import io.spirula.common.maps.dump.FsMapText;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.common.message.CompatSet;

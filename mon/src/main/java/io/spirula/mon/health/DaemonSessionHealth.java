@@ -2,9 +2,9 @@ package io.spirula.mon.health;
 
 import io.spirula.common.auth.AuthServer.Reply;
 import io.spirula.common.command.CommandInvocation;
-import io.spirula.common.control.HealthWarningFactory;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.ClockGuard;
+import io.spirula.common.health.HealthWarningFactory;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.message.HealthChecks;
 import io.spirula.common.message.mon.MonClock;

@@ -1,16 +1,16 @@
 package io.spirula.mon.health;
 
-import static io.spirula.common.control.CommandPreconditions.parsed;
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.parsed;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.HealthMute;
 import io.spirula.common.env.Clock;
 import io.spirula.common.format.TimeFormats;
+import io.spirula.common.health.HealthMute;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.types.Errno;
 import io.spirula.common.value.Durations;

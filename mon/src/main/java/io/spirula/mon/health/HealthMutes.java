@@ -1,11 +1,11 @@
 package io.spirula.mon.health;
 
-import io.spirula.common.control.HealthMute;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.env.Clock;
 import io.spirula.common.format.TimeFormats;
+import io.spirula.common.health.HealthMute;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.mon.log.LogService;
 import io.spirula.mon.service.PaxosService;

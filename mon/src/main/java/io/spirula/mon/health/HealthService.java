@@ -11,9 +11,9 @@ import static io.spirula.common.config.MonConf.MON_WARN_ON_POOL_PG_NUM_NOT_POWER
 
 import io.spirula.common.config.Config;
 import io.spirula.common.config.Setting;
-import io.spirula.common.control.ClusterHealth;
-import io.spirula.common.control.Runbook;
 import io.spirula.common.env.Clock;
+import io.spirula.common.health.ClusterHealth;
+import io.spirula.common.health.Runbook;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapHealth;

@@ -1,8 +1,8 @@
 package io.spirula.mon.health;
 
 import io.spirula.common.command.CommandInvocation;
-import io.spirula.common.control.HealthWarningFactory;
-import io.spirula.common.control.HostMaintenance;
+import io.spirula.common.deployment.HostMaintenance;
+import io.spirula.common.health.HealthWarningFactory;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.mon.config.ConfigKeyService;
 import java.util.ArrayList;

@@ -5,10 +5,10 @@ import static io.spirula.common.config.MonConf.MON_WARN_ON_OLDER_VERSION;
 
 import io.spirula.common.admin.ReportedCephVersion;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.PeriodicTrigger;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.LogRateLimiter;
 import io.spirula.common.maps.HealthCheck;
+import io.spirula.common.timer.PeriodicTrigger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

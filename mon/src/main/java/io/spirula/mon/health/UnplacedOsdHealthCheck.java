@@ -1,9 +1,9 @@
 package io.spirula.mon.health;
 
-import io.spirula.common.control.HealthWarningFactory;
-import io.spirula.common.control.OsdIdParser;
+import io.spirula.common.health.HealthWarningFactory;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.lookup.OsdIdParser;
 import io.spirula.crush.CrushMap;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -4,12 +4,12 @@ import static io.spirula.common.config.MdsConf.MDS_BEACON_GRACE;
 import static io.spirula.common.config.MdsConf.MDS_BEACON_INTERVAL;
 
 import io.spirula.common.config.Config;
-import io.spirula.common.control.SingleTaskTimer;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.common.maps.fs.MdsMap;
 import io.spirula.common.maps.fs.MdsState;
 import io.spirula.common.monclient.ClusterLog;
+import io.spirula.common.timer.SingleTaskTimer;
 import io.spirula.mon.service.PaxosProposalQueue;
 import java.time.Duration;
 import java.util.List;

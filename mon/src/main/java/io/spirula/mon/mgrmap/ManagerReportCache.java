@@ -1,10 +1,10 @@
 package io.spirula.mon.mgrmap;
 
+import io.spirula.common.clusterstats.PgMapDigest;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.PgMapDigest;
-import io.spirula.common.control.SingleTaskTimer;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.mgrlink.ManagerReport;
+import io.spirula.common.timer.SingleTaskTimer;
 import io.spirula.common.types.PgId;
 import java.time.Duration;
 import java.util.ArrayList;

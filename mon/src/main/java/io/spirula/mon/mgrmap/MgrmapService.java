@@ -1,12 +1,12 @@
 package io.spirula.mon.mgrmap;
 
-import io.spirula.common.control.MgrModuleNames;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.CephRelease;
 import io.spirula.common.maps.mgr.MgrMap;
 import io.spirula.common.maps.mgr.MgrModule;
 import io.spirula.common.message.mon.MgrMapMessage;
+import io.spirula.common.mgrlink.MgrModuleNames;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.mon.service.PaxosService;
 import io.spirula.mon.session.MonSession;

@@ -4,7 +4,7 @@ import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.ClusterMapJson;
+import io.spirula.common.maps.dump.ClusterMapJson;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.election.ConnectivityScoreStore;
 import io.spirula.mon.quorum.QuorumMembership;

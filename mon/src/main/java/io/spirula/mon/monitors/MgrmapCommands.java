@@ -1,19 +1,19 @@
 package io.spirula.mon.monitors;
 
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
-import static io.spirula.common.control.CommandPreconditions.orMissing;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.orMissing;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.IgnoredCommandArguments;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.ClusterMapJson;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputFormats;
-import io.spirula.common.control.MgrModuleNames;
+import io.spirula.common.maps.dump.ClusterMapJson;
 import io.spirula.common.maps.mgr.MgrMap;
 import io.spirula.common.maps.mon.MonMap;
+import io.spirula.common.mgrlink.MgrModuleNames;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.cluster.ManagerRoster;

@@ -1,12 +1,12 @@
 package io.spirula.mon.monitors;
 
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.ClusterMapJson;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.format.TimeFormats;
+import io.spirula.common.maps.dump.ClusterMapJson;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.cluster.FeatureMap;

@@ -1,14 +1,14 @@
 package io.spirula.mon.osd;
 
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
 import static io.spirula.common.config.MonConf.MON_OSD_BLOCKLIST_DEFAULT_EXPIRE;
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
 
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.format.TimeFormats;

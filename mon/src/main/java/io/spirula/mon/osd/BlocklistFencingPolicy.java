@@ -1,6 +1,6 @@
 package io.spirula.mon.osd;
 
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 
 import io.spirula.common.auth.caps.MonCaps;
 import io.spirula.common.auth.caps.OsdCaps;

@@ -1,7 +1,7 @@
 package io.spirula.mon.osd;
 
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandHandlerResult;
-import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.maps.OsdMapFlag;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.osdmap.OsdmapService;

@@ -1,13 +1,13 @@
 package io.spirula.mon.osd;
 
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
-import static io.spirula.common.control.CommandPreconditions.orInvalid;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.orInvalid;
 
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandHandlerResult;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdState;
+import io.spirula.common.maps.lookup.OsdIdParser;
 import io.spirula.crush.CrushMap;
 import io.spirula.mon.osdmap.OsdmapService;
 import java.util.List;

@@ -1,19 +1,18 @@
 package io.spirula.mon.osd;
 
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
+import static io.spirula.common.command.CommandPreconditions.requireSure;
 import static io.spirula.common.config.MonConf.MON_MAX_OSD;
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
-import static io.spirula.common.control.CommandPreconditions.requireSure;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.TextFile;
 import io.spirula.common.json.Jackson;
@@ -21,6 +20,7 @@ import io.spirula.common.maps.OsdInfo;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.maps.OsdState;
+import io.spirula.common.maps.lookup.OsdIdParser;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.Uuid;
 import io.spirula.crush.CrushLimits;

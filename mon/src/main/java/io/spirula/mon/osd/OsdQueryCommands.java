@@ -1,20 +1,16 @@
 package io.spirula.mon.osd;
 
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
-import static io.spirula.common.control.CommandPreconditions.orMissing;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.orMissing;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 
+import io.spirula.common.clusterstats.ClusterUsageSummary;
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.ClusterMapJson;
-import io.spirula.common.control.ClusterUsageSummary;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputFormats;
-import io.spirula.common.control.OsdIdParser;
-import io.spirula.common.control.PgDistributionStats;
-import io.spirula.common.control.ReadBalanceScore;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.format.TextTable;
 import io.spirula.common.format.TimeFormats;
@@ -24,6 +20,10 @@ import io.spirula.common.maps.OsdMapFlag;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.maps.OsdTree;
 import io.spirula.common.maps.UpActing;
+import io.spirula.common.maps.balance.PgDistributionStats;
+import io.spirula.common.maps.balance.ReadBalanceScore;
+import io.spirula.common.maps.dump.ClusterMapJson;
+import io.spirula.common.maps.lookup.OsdIdParser;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.PgId;

@@ -1,16 +1,16 @@
 package io.spirula.mon.osd;
 
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.UnknownKeyType;
 import io.spirula.common.command.CommandException;
-import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.maps.lookup.OsdIdParser;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.Uuid;

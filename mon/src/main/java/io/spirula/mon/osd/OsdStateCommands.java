@@ -1,19 +1,19 @@
 package io.spirula.mon.osd;
 
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
-import static io.spirula.common.control.CommandPreconditions.requireSure;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
+import static io.spirula.common.command.CommandPreconditions.requireSure;
 
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.maps.OsdInfo;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.maps.OsdMapIncremental;
 import io.spirula.common.maps.OsdState;
+import io.spirula.common.maps.lookup.OsdIdParser;
 import io.spirula.common.monclient.ClusterLog;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.osdmap.OsdmapService;

@@ -1,13 +1,13 @@
 package io.spirula.mon.osdmap;
 
-import static io.spirula.common.control.CommandPreconditions.parsed;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.orInvalid;
+import static io.spirula.common.command.CommandPreconditions.parsed;
 import static io.spirula.common.config.MonConf.OSD_POOL_DEFAULT_ERASURE_CODE_PROFILE;
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
-import static io.spirula.common.control.CommandPreconditions.orInvalid;
 
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.Errno;
 import io.spirula.common.value.Sizes;

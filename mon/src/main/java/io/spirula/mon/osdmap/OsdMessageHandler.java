@@ -1,12 +1,12 @@
 package io.spirula.mon.osdmap;
 
 import io.spirula.common.config.Config;
-import io.spirula.common.control.OsdIdParser;
-import io.spirula.common.control.PoolLookup;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.maps.UpActing;
+import io.spirula.common.maps.lookup.OsdIdParser;
+import io.spirula.common.maps.lookup.PoolLookup;
 import io.spirula.common.maps.pool.PgMergeMeta;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.message.Message;

@@ -1,7 +1,5 @@
 package io.spirula.mon.osdmap;
 
-import io.spirula.common.control.OsdIdParser;
-import io.spirula.common.control.PoolLookup;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.Reactor;
@@ -11,6 +9,8 @@ import io.spirula.common.maps.OsdMapIncremental;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.maps.OsdXInfo;
 import io.spirula.common.maps.UpmapCleanup;
+import io.spirula.common.maps.lookup.OsdIdParser;
+import io.spirula.common.maps.lookup.PoolLookup;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.message.mon.MonGetPurgedSnaps;

@@ -1,21 +1,21 @@
 package io.spirula.mon.pg;
 
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
-import static io.spirula.common.control.CommandPreconditions.requireSure;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
+import static io.spirula.common.command.CommandPreconditions.requireSure;
 
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputFormats;
-import io.spirula.common.control.OsdIdParser;
-import io.spirula.common.control.PoolLookup;
 import io.spirula.common.maps.CephRelease;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapIncremental;
 import io.spirula.common.maps.UpActing;
 import io.spirula.common.maps.UpmapItem;
+import io.spirula.common.maps.lookup.OsdIdParser;
+import io.spirula.common.maps.lookup.PoolLookup;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.PgId;

@@ -1,10 +1,10 @@
 package io.spirula.mon.pool;
 
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
-import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.osdmap.OsdmapService;
 

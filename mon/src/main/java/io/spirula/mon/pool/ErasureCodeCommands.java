@@ -1,16 +1,16 @@
 package io.spirula.mon.pool;
 
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
-import static io.spirula.common.control.CommandPreconditions.orMissing;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.orMissing;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.IgnoredCommandArguments;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.osdmap.ErasureCodeProfile;

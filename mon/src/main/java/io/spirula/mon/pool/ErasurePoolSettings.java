@@ -1,8 +1,8 @@
 package io.spirula.mon.pool;
 
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 import static io.spirula.common.config.MonConf.OSD_POOL_ERASURE_CODE_STRIPE_UNIT;
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandInvocation;

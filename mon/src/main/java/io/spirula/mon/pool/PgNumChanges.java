@@ -1,9 +1,9 @@
 package io.spirula.mon.pool;
 
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 import static io.spirula.common.config.MonConf.MON_MAX_PG_PER_OSD;
 import static io.spirula.common.config.MonConf.MON_MAX_POOL_PG_NUM;
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.CommandException;
 import io.spirula.common.config.Config;

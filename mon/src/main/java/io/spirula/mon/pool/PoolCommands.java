@@ -1,19 +1,19 @@
 package io.spirula.mon.pool;
 
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 import static io.spirula.common.config.MonConf.MON_ALLOW_POOL_DELETE;
 import static io.spirula.common.config.MonConf.OSD_POOL_DEFAULT_MIN_SIZE;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.ClusterMapJson;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputFormats;
-import io.spirula.common.control.PoolLookup;
-import io.spirula.common.control.ReadBalanceScore;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.balance.ReadBalanceScore;
+import io.spirula.common.maps.dump.ClusterMapJson;
+import io.spirula.common.maps.lookup.PoolLookup;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.types.Errno;

@@ -1,5 +1,7 @@
 package io.spirula.mon.pool;
 
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 import static io.spirula.common.config.MonConf.MON_ALLOW_POOL_SIZE_ONE;
 import static io.spirula.common.config.MonConf.OSD_POOL_DEFAULT_CRUSH_RULE;
 import static io.spirula.common.config.MonConf.OSD_POOL_DEFAULT_EC_FAST_READ;
@@ -13,8 +15,6 @@ import static io.spirula.common.config.MonConf.OSD_POOL_DEFAULT_PG_AUTOSCALE_MOD
 import static io.spirula.common.config.MonConf.OSD_POOL_DEFAULT_PG_NUM;
 import static io.spirula.common.config.MonConf.OSD_POOL_DEFAULT_SIZE;
 import static io.spirula.common.config.MonConf.OSD_POOL_DEFAULT_TYPE;
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandHandlerResult;

@@ -2,10 +2,10 @@ package io.spirula.mon.pool;
 
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.CommandOutputFormats;
-import io.spirula.common.control.PoolLookup;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.lookup.PoolLookup;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.maps.pool.PoolOptions;

@@ -1,7 +1,7 @@
 package io.spirula.mon.pool;
 
-import static io.spirula.common.control.CommandPreconditions.parsed;
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.parsed;
 
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;

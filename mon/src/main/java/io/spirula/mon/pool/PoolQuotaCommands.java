@@ -1,13 +1,13 @@
 package io.spirula.mon.pool;
 
-import static io.spirula.common.control.CommandPreconditions.parsed;
+import static io.spirula.common.command.CommandPreconditions.parsed;
 
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.PoolLookup;
 import io.spirula.common.format.NumberFormats;
+import io.spirula.common.maps.lookup.PoolLookup;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.value.Numbers;
 import io.spirula.common.value.Sizes;

@@ -1,6 +1,6 @@
 package io.spirula.mon.pool;
 
-import io.spirula.common.control.PgMapDigest;
+import io.spirula.common.clusterstats.PgMapDigest;
 import io.spirula.common.format.NumberFormats;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;

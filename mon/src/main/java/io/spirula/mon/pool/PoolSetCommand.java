@@ -1,18 +1,18 @@
 package io.spirula.mon.pool;
 
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.orInvalid;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
+import static io.spirula.common.command.CommandPreconditions.requireSure;
 import static io.spirula.common.config.MonConf.MON_ALLOW_POOL_SIZE_ONE;
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
-import static io.spirula.common.control.CommandPreconditions.orInvalid;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
-import static io.spirula.common.control.CommandPreconditions.requireSure;
 
 import io.spirula.common.auth.caps.GatewayProfile;
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.PoolLookup;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.lookup.PoolLookup;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.maps.pool.PoolOptions;

@@ -1,11 +1,11 @@
 package io.spirula.mon.pool;
 
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
 
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.PoolLookup;
+import io.spirula.common.maps.lookup.PoolLookup;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.types.Errno;

@@ -6,7 +6,6 @@ import static io.spirula.common.config.MonConf.MON_SYNC_TIMEOUT;
 
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigDerivedValue;
-import io.spirula.common.control.SingleTaskTimer;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.CephRelease;
 import io.spirula.common.maps.mon.MonMap;
@@ -17,6 +16,7 @@ import io.spirula.common.message.quorum.MonPing;
 import io.spirula.common.message.quorum.MonProbe;
 import io.spirula.common.message.quorum.MonSync;
 import io.spirula.common.msgr.Connection;
+import io.spirula.common.timer.SingleTaskTimer;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.mon.election.ConnectivityScoreStore;
 import io.spirula.mon.election.ConnectivitySettings;

@@ -1,10 +1,10 @@
 package io.spirula.mon.quorum;
 
-import io.spirula.common.control.SingleTaskTimer;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.message.quorum.MonSync;
 import io.spirula.common.msgr.Connection;
+import io.spirula.common.timer.SingleTaskTimer;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityType;

@@ -1,9 +1,9 @@
 package io.spirula.mon.quorum;
 
-import io.spirula.common.control.SingleTaskTimer;
 import io.spirula.common.env.ClockGuard;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.message.quorum.TimeCheck2;
+import io.spirula.common.timer.SingleTaskTimer;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.time.Duration;

@@ -6,13 +6,13 @@ import static io.spirula.common.config.MonConf.MON_SCRUB_TIMEOUT;
 
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.SingleTaskTimer;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.message.quorum.MonScrub;
 import io.spirula.common.monclient.ClusterLog;
+import io.spirula.common.timer.SingleTaskTimer;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.quorum.QuorumStatus;
 import io.spirula.mon.service.PaxosProposalQueue;

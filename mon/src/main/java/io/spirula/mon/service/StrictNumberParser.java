@@ -1,6 +1,6 @@
 package io.spirula.mon.service;
 
-import static io.spirula.common.control.CommandPreconditions.whyNoInteger;
+import static io.spirula.common.command.CommandPreconditions.whyNoInteger;
 
 import io.spirula.common.command.CommandException;
 import io.spirula.common.types.Errno;

@@ -1,26 +1,26 @@
 package io.spirula.mon.status;
 
-import static io.spirula.common.control.CommandPreconditions.orInvalid;
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.command.CommandPreconditions.orInvalid;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 
 import io.spirula.common.admin.ReportedCephVersion;
 import io.spirula.common.auth.caps.MgrCaps;
 import io.spirula.common.auth.caps.MonCaps;
+import io.spirula.common.clusterstats.ClusterUsageSummary;
+import io.spirula.common.clusterstats.DfReport;
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.ClusterMapJson;
-import io.spirula.common.control.ClusterUsageSummary;
-import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputFormats;
-import io.spirula.common.control.DfReport;
-import io.spirula.common.control.FsMapJson;
-import io.spirula.common.control.FsMapText;
-import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.env.Clock;
 import io.spirula.common.format.TimeFormats;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.dump.ClusterMapJson;
+import io.spirula.common.maps.dump.FsMapJson;
+import io.spirula.common.maps.dump.FsMapText;
 import io.spirula.common.maps.fs.MdsInfo;
+import io.spirula.common.maps.lookup.OsdIdParser;
 import io.spirula.common.maps.mgr.MgrStandby;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.message.mon.LogEntry;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.command.CommandException;
-import io.spirula.common.control.CommandOutputFormats;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.maps.Racks;
 import io.spirula.crush.CrushEditor;
 import io.spirula.crush.CrushMap;

@@ -2,9 +2,9 @@ package io.spirula.mon.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.common.admission.ClientRequestQueue;
 import io.spirula.common.auth.AuthenticatedPeer;
 import io.spirula.common.auth.caps.MonCaps;
-import io.spirula.common.control.ClientRequestQueue;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.ManualReactor;
 import io.spirula.common.message.Ping;

@@ -1,7 +1,7 @@
 package io.spirula.osd.daemon;
 
+import io.spirula.common.clusterstats.StatsReportFilter;
 import io.spirula.common.config.MgrConfigReportEncoder;
-import io.spirula.common.control.StatsReportFilter;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.OsdMap;

@@ -1,7 +1,7 @@
 package io.spirula.osd.heartbeat;
 
-import io.spirula.common.control.OsdSubtrees;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.lookup.OsdSubtrees;
 import io.spirula.crush.Bucket;
 import io.spirula.crush.CrushMap;
 import java.util.ArrayList;

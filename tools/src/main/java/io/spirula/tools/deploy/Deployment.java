@@ -1,7 +1,7 @@
 package io.spirula.tools.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.spirula.common.control.HostMaintenance;
+import io.spirula.common.deployment.HostMaintenance;
 import io.spirula.host.plan.KnownDisk;
 import io.spirula.host.setup.ClusterCommandClient;
 import java.io.PrintStream;

@@ -1,8 +1,8 @@
 package io.spirula.tools.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.spirula.common.control.HostMaintenance;
-import io.spirula.common.control.HostMaintenance.Phase;
+import io.spirula.common.deployment.HostMaintenance;
+import io.spirula.common.deployment.HostMaintenance.Phase;
 import io.spirula.host.plan.KnownDisk;
 import java.time.Duration;
 import java.util.ArrayList;

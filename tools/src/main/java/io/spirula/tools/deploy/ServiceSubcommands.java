@@ -2,7 +2,7 @@ package io.spirula.tools.deploy;
 
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.ConfigValueParser;
-import io.spirula.common.control.OsdIdParser;
+import io.spirula.common.maps.lookup.OsdIdParser;
 import io.spirula.host.ReplacementRequest;
 import io.spirula.host.disk.DiskContents;
 import io.spirula.host.disk.DiskDirectory;

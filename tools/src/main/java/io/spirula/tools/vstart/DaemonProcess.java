@@ -4,7 +4,7 @@ import static io.spirula.common.config.GlobalConf.KEYRING;
 
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.DeploymentMetadata;
+import io.spirula.common.deployment.DeploymentMetadata;
 import io.spirula.common.env.ClasspathResources;
 import io.spirula.common.types.EntityName;
 import io.spirula.tools.CommandFailed;

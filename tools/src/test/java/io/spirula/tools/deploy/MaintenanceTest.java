@@ -4,7 +4,7 @@ import static io.spirula.tools.deploy.ModelCluster.completedAfterAnyInterruption
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.spirula.common.control.HostMaintenance;
+import io.spirula.common.deployment.HostMaintenance;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.spirula.common.control.HostMaintenance;
+import io.spirula.common.deployment.HostMaintenance;
 import io.spirula.common.types.Uuid;
 import io.spirula.host.plan.ClusterCommand;
 import io.spirula.host.plan.KnownDisk;

@@ -3,7 +3,7 @@ package io.spirula.tools.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.spirula.common.control.HostMaintenance;
+import io.spirula.common.deployment.HostMaintenance;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

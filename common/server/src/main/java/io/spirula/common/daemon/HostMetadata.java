@@ -2,7 +2,7 @@ package io.spirula.common.daemon;
 
 import io.spirula.common.admin.ReportedCephVersion;
 import io.spirula.common.config.HostName;
-import io.spirula.common.control.DeploymentMetadata;
+import io.spirula.common.deployment.DeploymentMetadata;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.spirula.common.mgrlink;
 
+import io.spirula.common.clusterstats.PgMapDigest;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.PgMapDigest;
 import io.spirula.common.format.TimeFormats;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.types.EntityAddr;

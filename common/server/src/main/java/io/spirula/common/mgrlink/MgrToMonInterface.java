@@ -1,10 +1,10 @@
 package io.spirula.common.mgrlink;
 
+import io.spirula.common.admission.CommandAuthorizer;
 import io.spirula.common.auth.AuthenticatedPeer;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.CommandAuthorizer;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.metrics.PerfCounterSample;

@@ -2,7 +2,7 @@ package io.spirula.host.plan;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.config.MonHostParser;
-import io.spirula.common.control.HostMaintenance;
+import io.spirula.common.deployment.HostMaintenance;
 import io.spirula.common.env.Futures;
 import io.spirula.common.json.Jackson;
 import io.spirula.common.maps.OsdMap;

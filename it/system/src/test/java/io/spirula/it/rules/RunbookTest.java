@@ -2,7 +2,7 @@ package io.spirula.it.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.common.control.Runbook;
+import io.spirula.common.health.Runbook;
 import io.spirula.common.pg.stats.OsdStat;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,12 +1,12 @@
 package io.spirula.mgr.dashboard.account;
 
-import static io.spirula.common.control.CommandPreconditions.orMissing;
+import static io.spirula.common.command.CommandPreconditions.orMissing;
 
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.CommandSpec;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.CommandOutputFormats;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package io.spirula.mgr.dashboard.account;
 
-import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.command.CommandPreconditions.invalidIf;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.aws.AwsCredentials;
 import io.spirula.common.aws.Hmac;
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.TextFile;
 import java.util.LinkedHashMap;

@@ -1,11 +1,11 @@
 package io.spirula.mgr.dashboard.account;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.oidc.OidcClientSettings;
 import io.spirula.common.types.Errno;
 import io.spirula.mgr.cluster.ModuleConfigKeyStore;

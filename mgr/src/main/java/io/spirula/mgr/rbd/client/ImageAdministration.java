@@ -1,6 +1,6 @@
 package io.spirula.mgr.rbd.client;
 
-import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;

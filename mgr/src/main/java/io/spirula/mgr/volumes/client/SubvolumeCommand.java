@@ -1,6 +1,6 @@
 package io.spirula.mgr.volumes.client;
 
-import static io.spirula.common.control.CommandPreconditions.orMissing;
+import static io.spirula.common.command.CommandPreconditions.orMissing;
 
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandHandlerResult;

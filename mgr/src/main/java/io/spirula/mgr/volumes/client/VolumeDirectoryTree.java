@@ -1,11 +1,11 @@
 package io.spirula.mgr.volumes.client;
 
-import io.spirula.common.control.CommandOutputFormats;
-import static io.spirula.common.control.CommandPreconditions.orMissing;
+import static io.spirula.common.command.CommandPreconditions.orMissing;
 
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.format.NumberFormats;
@@ -249,10 +249,12 @@ record VolumeDirectoryTree(
     }
 
     static CommandHandlerResult names(List<String> names) {
-        return CommandOutputFormats.indented(Json.list(names, name -> Json.object().put("name", name)));
+        return CommandOutputFormats.indented(
+                Json.list(names, name -> Json.object().put("name", name)));
     }
 
-    static CommandHandlerResult object(SortedMap<String, ?> members) { return CommandOutputFormats.indented(CommandOutputFormats.object(members));
+    static CommandHandlerResult object(SortedMap<String, ?> members) {
+        return CommandOutputFormats.indented(CommandOutputFormats.object(members));
     }
 
     static CommandHandlerResult line(String text) {

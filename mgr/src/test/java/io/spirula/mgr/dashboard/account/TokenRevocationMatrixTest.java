@@ -3,8 +3,8 @@ package io.spirula.mgr.dashboard.account;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.common.command.CommandCatalog;
 import io.spirula.common.command.CommandSpec;
-import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.oidc.OidcClaims;
 import io.spirula.mgr.daemon.MgrDaemon;
