@@ -93,7 +93,7 @@ metrics:
     enabled: false
     labels: {}
 
-# Volumes for other pods, through ceph-csi: see docs/operate/kubernetes-volumes.md.
+# Volumes for other pods, through ceph-csi: see docs/operate/kubernetes.md.
 csi:
   rbd:
     enabled: false

@@ -87,7 +87,7 @@ public final class ClusterRecovery {
         monitors.stores().values().removeIf(store -> !store.isWhole());
         MonMap map = monitors.newestMap()
                 .orElseThrow(() -> new ConfigException(
-                        "none of these disks has a whole monitor store: see docs/operate/monitors-lost.md"));
+                        "none of these disks has a whole monitor store: see docs/operate/backup.md"));
         Set<String> present = monitors.membersOf(map).keySet();
         List<String> absent =
                 map.ranks().stream().filter(name -> !present.contains(name)).toList();
@@ -111,7 +111,7 @@ public final class ClusterRecovery {
                         .isPresent()) {
             throw new ConfigException(
                     "this machine has only " + present.size() + " of " + map.size()
-                            + " monitors, and others could go on by themselves: start another machine, or see docs/operate/monitors-lost.md");
+                            + " monitors, and others could go on by themselves: start another machine, or see docs/operate/backup.md");
         }
         if (present.isEmpty() || !isCurrent && !isForced) {
             throw new ConfigException(
@@ -146,7 +146,7 @@ public final class ClusterRecovery {
                     if (epoch > known) {
                         throw new ConfigException("the monitor stores are outdated: they end at OSD map " + known
                                 + ", and " + disk + " has " + epoch
-                                + "; add another disk of the cluster, or see docs/operate/monitors-lost.md");
+                                + "; add another disk of the cluster, or see docs/operate/backup.md");
                     }
                 });
     }

@@ -411,7 +411,7 @@ public final class QuorumMembership {
             LOG.error(
                     "mon.{} has the store of a cluster that was created at {}, and mon.{} that of another with the same"
                             + " fsid, created at {}: stop all monitors of the cluster that was created by mistake, most"
-                            + " likely the later one, remove their stores, and see docs/operate/monitors-lost.md",
+                            + " likely the later one, remove their stores, and see docs/operate/backup.md",
                     name,
                     clusterCreated(),
                     m.name(),

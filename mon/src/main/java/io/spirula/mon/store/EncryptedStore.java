@@ -195,7 +195,7 @@ public final class EncryptedStore implements KeyValueStore {
 
     private static StoreFailure damaged(String reason, RuntimeException cause) {
         return new StoreFailure(
-                "the monitor's store is damaged, because " + reason + ": see docs/operate/monitors-lost.md", cause);
+                "the monitor's store is damaged, because " + reason + ": see docs/operate/backup.md", cause);
     }
 
     private void convert(EncryptedStore former, Header start) {

@@ -142,7 +142,7 @@ final class OsdMapReceiver {
         }
         LOG.warn(
                 "ignoring maps of a cluster that was created at {}, because this OSD's was created at {}: if the"
-                        + " monitors have new stores, see docs/operate/monitors-lost.md",
+                        + " monitors have new stores, see docs/operate/backup.md",
                 created,
                 current.created());
         return true;

@@ -125,7 +125,7 @@ record MonitorMove(Deployment deployment, Map<String, HostIdentity> moved) {
         if (2 * missing.size() >= map.size()) {
             throw new DeployException("a quorum needs more of the monitors " + String.join(", ", missing)
                     + ", so nothing was changed: name their hosts and new addresses in the same command, or if they"
-                    + " are lost, see docs/operate/monitors-lost.md");
+                    + " are lost, see docs/operate/backup.md");
         }
     }
 

@@ -42,7 +42,7 @@ import picocli.CommandLine.Parameters;
         },
         description = {
             "The commands from server to smoke-test are for servers: see docs/operate/server.md.",
-            "setup-csi is for servers on Kubernetes: see docs/operate/kubernetes-volumes.md.",
+            "setup-csi is for servers on Kubernetes: see docs/operate/kubernetes.md.",
             "devices, remove-osd and maintenance are also for servers, with --conf DISK.",
             "The other commands maintain a cluster of separate daemons: see docs/operate/operations.md.",
             "They run as root on a host with a monitor, and reach the other hosts by ssh as root.",

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of docs/operate/management-api.md. Only the address differs. */
+/** Runs the commands of docs/operate/console.md. Only the address differs. */
 @SystemTest
 @Tag(Tier.Nightly.GUIDES)
 class ManagementGuideTest {
@@ -31,7 +31,7 @@ class ManagementGuideTest {
     @Test
     void theCommandsOfTheGuideWork() throws Exception {
         Prerequisites.installed("curl jq", "curl", "jq");
-        String page = Files.readString(ROOT.resolve("docs/operate/management-api.md"));
+        String page = Files.readString(ROOT.resolve("docs/operate/console.md"));
         String commands = Pattern.compile("^```sh\\n(.*?)^```", Pattern.DOTALL | Pattern.MULTILINE)
                 .matcher(page)
                 .results()

@@ -58,7 +58,7 @@ class BackupGuideTest {
         UpstreamCeph.require();
         GuidePage guide = new GuidePage("operate/backup.md", temp);
         try {
-            String start = guide.blocks("Backing up the cluster's metadata").getFirst();
+            String start = guide.blocks("Backups and lost monitors").getFirst();
             guide.run(start.replace("--osds", "--port " + FreePorts.row(3) + " --osds") + BEFORE)
                     .ok();
             assertThat(guide.run(SITE + guide.blocks("Taking a backup").getFirst())

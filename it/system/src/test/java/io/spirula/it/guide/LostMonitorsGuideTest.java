@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Executes the commands of docs/operate/monitors-lost.md on a cluster that loses its monitors in every way that the
- * document describes. Only the directory and the ports differ.
+ * Executes the commands of docs/operate/backup.md on a cluster that loses its monitors in every way that the document
+ * describes. Only the directory and the ports differ.
  */
 @SystemTest
 @Tag(Tier.CI)
@@ -38,7 +38,7 @@ class LostMonitorsGuideTest {
 
     @BeforeEach
     void start() throws Exception {
-        page = Files.readString(ROOT.resolve("docs/operate/monitors-lost.md"));
+        page = Files.readString(ROOT.resolve("docs/operate/backup.md"));
         cluster = temp.resolve("c");
         run("vstart start --dir /tmp/c --mons 3 --osds 3 --port " + ports);
         run("ceph osd pool create files 8; ceph osd pool application enable files rados");

@@ -34,7 +34,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag(Tier.CI)
 class ChartTest {
     private static final Path GUIDE = Path.of("../../docs/operate/kubernetes.md");
-    private static final Path REFERENCE = Path.of("../../docs/reference/helm-chart.md");
 
     /**
      * The columns are a value, and a text that only this value puts into the objects. The values of a paragraph are
@@ -332,12 +331,12 @@ class ChartTest {
     }
 
     @Test
-    void theReferenceNamesEveryValueAndTheExamplesRender(@TempDir Path temp) throws IOException {
-        String reference = Files.readString(REFERENCE);
-        String table = reference.substring(reference.indexOf("## Values"), reference.indexOf("## NetworkPolicy"));
+    void theGuideNamesEveryValueAndTheExamplesRender(@TempDir Path temp) throws IOException {
+        String guide = Files.readString(GUIDE);
+        String table = guide.substring(guide.indexOf("## Values"), guide.indexOf("## Troubleshooting"));
         assertThat(defaults().propertyStream().map(Map.Entry::getKey)).allMatch(name -> table.contains("`" + name));
         List<String> examples = Pattern.compile("(?s)```yaml\n(.*?)```")
-                .matcher(Files.readString(GUIDE) + reference)
+                .matcher(guide)
                 .results()
                 .map(block -> block.group(1))
                 .toList();

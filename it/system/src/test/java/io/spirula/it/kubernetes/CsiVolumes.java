@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 
-/** Follows docs/operate/kubernetes-volumes.md on the release {@code spirula}, with Ceph's libraries for ceph-csi. */
+/** Follows docs/operate/kubernetes.md on the release {@code spirula}, with Ceph's libraries for ceph-csi. */
 record CsiVolumes(KubernetesLab lab) {
     private static final String UPGRADE = """
         helm upgrade spirula $CHART --reset-then-reuse-values --wait --wait-for-jobs --timeout 8m \\
