@@ -19,7 +19,7 @@
   </developers>
 
   <modules>
-    <module>bom</module>
+    <module>tools/bom</module>
     <module>it/support</module>
     <module>crush</module>
     <module>erasure</module>
@@ -177,7 +177,7 @@
             <lineEndings>UNIX</lineEndings>
             <java>
               <!-- The samples are not modules, so the root project formats them. -->
-              <includes><include>src/*/java/**/*.java</include><include>samples/*/src/**/*.java</include></includes>
+              <includes><include>src/*/java/**/*.java</include><include>docs/samples/*/src/**/*.java</include></includes>
               <palantirJavaFormat>
                 <version>${palantir-format.version}</version>
                 <style>PALANTIR</style>
@@ -276,7 +276,7 @@
       <!-- ./run-tests saves the time of these modules unless it builds a release. -->
       <id>shaded</id>
       <activation><property><name>!spirula.unshaded</name></property></activation>
-      <modules><module>shaded</module></modules>
+      <modules><module>tools/shaded</module></modules>
     </profile>
     <profile>
       <id>linux</id>

@@ -1,7 +1,7 @@
 version: 2
 updates:
   - package-ecosystem: maven
-    directories: [/, /samples/*]
+    directories: [/, /docs/samples/*]
     schedule:
       interval: weekly
     commit-message:

@@ -35,7 +35,7 @@
         <!-- The console shows each failed health check with its entry in the runbook, and has the documents for users. -->
         <directory>../docs</directory>
         <includes><include>**/*.md</include><include>**/*.svg</include></includes>
-        <excludes><exclude>ARCHITECTURE.md</exclude><exclude>internals/</exclude></excludes>
+        <excludes><exclude>ARCHITECTURE.md</exclude><exclude>internals/</exclude><exclude>samples/</exclude></excludes>
         <targetPath>io/spirula/console/site/docs</targetPath>
       </resource>
       <resource>

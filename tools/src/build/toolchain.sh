@@ -60,7 +60,7 @@ download_archive() {
 # conda-forge has only an older Maven. That one gets the archive from the repository of the build's other artifacts.
 resolve_maven_archive() {
   url=org.apache.maven:apache-maven:$maven_version:tar.gz:bin
-  step "Downloading Maven $maven_version into .toolchain" maven maven_progress "$prefix/bin/mvn" -B -f "$root/bom" -N \
+  step "Downloading Maven $maven_version into .toolchain" maven maven_progress "$prefix/bin/mvn" -B -f "$root/tools/bom" -N \
     org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy "-Dartifact=$url" "-DoutputDirectory=$state" ||
     fail_step "cannot download $url: run $0 again, or install Maven yourself"
   rm -rf "$prefix" && mkdir "$prefix"

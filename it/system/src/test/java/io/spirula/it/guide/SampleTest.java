@@ -34,7 +34,7 @@ class SampleTest {
     @ParameterizedTest
     @ValueSource(strings = {"notes", "backup"})
     void aSampleCompilesAndItsTestPasses(String sample) throws Exception {
-        assertThat(build("samples/" + sample, JDK, "-ntp")).contains("Tests run: 1, Failures: 0");
+        assertThat(build("docs/samples/" + sample, JDK, "-ntp")).contains("Tests run: 1, Failures: 0");
     }
 
     @Test
@@ -60,7 +60,7 @@ class SampleTest {
     void theUploadServiceWorksInProcessAndOnContainers() throws Exception {
         Docker.requireImage();
 
-        assertThat(build("samples/uploads", JDK, "-Dspirula.image=" + Docker.IMAGE))
+        assertThat(build("docs/samples/uploads", JDK, "-Dspirula.image=" + Docker.IMAGE))
                 .contains("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0");
     }
 

@@ -24,7 +24,8 @@ record GuideKey(String entity, List<String> words) {
     /** Returns the keys of all guides, without those that differ from another one only by their names. */
     static List<GuideKey> all() throws IOException {
         Map<String, GuideKey> keys = new TreeMap<>();
-        try (Stream<Path> files = Files.walk(Path.of("../../docs"))) {
+        // Deeper down are only the sample projects, whose files come and go while another test builds them.
+        try (Stream<Path> files = Files.walk(Path.of("../../docs"), 2)) {
             for (Path page : files.filter(file -> file.toString().endsWith(".md"))
                     .sorted()
                     .toList()) {

@@ -54,7 +54,8 @@ class QuickstartTest {
         checkout = Files.createDirectory(temp.toRealPath().resolve("a b"));
         String files =
                 "quickstart README.md LICENSE NOTICE .mvn pom.xml */pom.xml */*/pom.xml */src/main common/*/src/main"
-                        + " host/*/src/main testing/rados/src/main tools/packaging/src/main tools/src/build docs";
+                        + " host/*/src/main testing/rados/src/main tools/packaging/src/main tools/src/build docs"
+                        + " tools/shaded/*/pom.xml";
         shell.run("sh", "-c", "cd ../.. && tar -c " + files + " | tar -C \"$0\" -x", checkout.toString())
                 .ok();
     }

@@ -12,8 +12,11 @@ final class SourceFiles {
 
     /** Returns all Java files of all modules and samples in order. */
     static List<Path> sources(Path checkout) throws IOException {
-        try (Stream<Path> modules = Files.walk(checkout, 2)) {
-            return modules.filter(m -> Files.exists(m.resolve("pom.xml")))
+        try (Stream<Path> modules = Files.walk(checkout, 2);
+                Stream<Path> shaded = Files.list(checkout.resolve("tools/shaded"));
+                Stream<Path> samples = Files.list(checkout.resolve("docs/samples"))) {
+            return Stream.concat(modules, Stream.concat(shaded, samples))
+                    .filter(m -> Files.exists(m.resolve("pom.xml")))
                     .map(m -> m.resolve("src"))
                     .filter(Files::isDirectory)
                     .flatMap(SourceFiles::javaFiles)

@@ -46,7 +46,7 @@ class SourcesTest {
         Map<String, Set<String>> modules = new TreeMap<>();
         for (Path file : SourceFiles.sources(CHECKOUT)) {
             String[] parts = CHECKOUT.relativize(file.getParent()).toString().split("/src/main/java/", -1);
-            if (parts.length == 2 && !parts[0].startsWith("samples/")) {
+            if (parts.length == 2 && !parts[0].startsWith("docs/samples/")) {
                 modules.computeIfAbsent(parts[1], p -> new TreeSet<>()).add(parts[0]);
             }
         }

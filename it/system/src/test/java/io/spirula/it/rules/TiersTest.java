@@ -26,7 +26,7 @@ class TiersTest {
     static void read() throws IOException {
         for (Path file : SourceFiles.sources(CHECKOUT)) {
             String path = CHECKOUT.relativize(file).toString();
-            if (path.contains("/src/test/") && !path.startsWith("samples/") && !path.endsWith("/TiersTest.java")) {
+            if (path.contains("/src/test/") && !path.startsWith("docs/samples/") && !path.endsWith("/TiersTest.java")) {
                 SOURCES.put(path, Files.readString(file));
             }
         }

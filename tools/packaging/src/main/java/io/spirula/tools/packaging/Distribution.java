@@ -60,6 +60,9 @@ public final class Distribution {
     /** The directory in the checkout with the scripts, the licenses and the files of the Debian package. */
     static final String SOURCES = "tools/packaging/src/main/dist";
 
+    /** The directory of the sample projects in {@code docs}. */
+    static final String SAMPLES = "samples";
+
     private static final boolean IS_ARM = System.getProperty("os.arch").equals("aarch64");
     private static final String NETTY_ARCHITECTURE = IS_ARM ? "aarch_64" : "x86_64";
 
@@ -82,7 +85,7 @@ public final class Distribution {
         distribution.scripts(checkout.resolve(SOURCES));
         systemFiles(Pom.read(checkout), distribution.home);
         // 'ceph health detail' links to the runbook in these documents.
-        copyTree(checkout.resolve("docs"), distribution.home.resolve("share/docs"));
+        copyDocuments(checkout, distribution.home.resolve("share/docs"));
         LicenseFiles.write(checkout, distribution.home);
         // ./quickstart takes this file as the sign that the distribution can run.
         Files.writeString(distribution.lib.resolve("jdk"), System.getProperty("java.home") + "\n");
@@ -219,6 +222,15 @@ public final class Distribution {
         try (Stream<Path> files = Files.walk(sources)) {
             for (Path file : files.toList()) {
                 Files.copy(file, target.resolve(sources.relativize(file)));
+            }
+        }
+    }
+
+    /** Copies the documents without the sample projects, whose directories may hold the output of a build. */
+    private static void copyDocuments(Path checkout, Path target) throws IOException {
+        try (Stream<Path> entries = Files.list(checkout.resolve("docs"))) {
+            for (Path entry : entries.filter(entry -> !entry.endsWith(SAMPLES)).toList()) {
+                copyTree(entry, target.resolve(entry.getFileName()));
             }
         }
     }

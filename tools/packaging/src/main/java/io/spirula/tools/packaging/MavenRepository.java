@@ -41,7 +41,7 @@ final class MavenRepository {
     }
 
     void write() throws IOException {
-        Pom bom = Pom.read(parent.directory().resolve("bom"));
+        Pom bom = Pom.read(parent.directory().resolve("tools/bom"));
         List<String> published = bom.values("dependencyManagement/dependencies/dependency/artifactId");
         writePom(bom);
         writeModules(parent, published);

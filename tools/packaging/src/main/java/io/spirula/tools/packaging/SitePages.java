@@ -90,7 +90,7 @@ final class SitePages {
             Files.writeString(withParents(directory.resolve(location(page))), text);
         }
         for (Path file : Release.filesBelow(docs)) {
-            if (!file.toString().endsWith(".md")) {
+            if (isDocument(file) && !file.toString().endsWith(".md")) {
                 Files.copy(file, withParents(directory.resolve(location(file))));
             }
         }
@@ -119,9 +119,14 @@ final class SitePages {
     }
 
     private boolean isOnSite(Path file) {
-        return pages.contains(file)
-                || (file.startsWith(docs) && Files.isRegularFile(file))
-                || javadocOf(file).isPresent();
+        return pages.contains(file) || isDocument(file) || javadocOf(file).isPresent();
+    }
+
+    /** Returns whether a file is a page or a picture in {@code docs}. The sample projects there are source code. */
+    private boolean isDocument(Path file) {
+        return file.startsWith(docs)
+                && !file.startsWith(docs.resolve(Distribution.SAMPLES))
+                && Files.isRegularFile(file);
     }
 
     /** Returns the path of a file of the checkout on the site. */

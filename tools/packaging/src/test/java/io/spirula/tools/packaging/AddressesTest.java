@@ -16,7 +16,7 @@ class AddressesTest {
     Path temp;
 
     @ParameterizedTest
-    @ValueSource(strings = {"../..", "../../bom"})
+    @ValueSource(strings = {"../..", "../bom"})
     void aPublishedPomHasOnlyTheAddressesThatAreSet(String directory) throws IOException {
         Pom source = Pom.read(Path.of(directory));
         assertThat(source.withAddresses(read("url=\n"))).isEqualTo(Files.readString(Path.of(directory, "pom.xml")));
