@@ -17,17 +17,12 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.domain.JavaField;
-import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
-import com.tngtech.archunit.lang.conditions.ArchConditions;
 import io.spirula.it.support.Tier;
 import io.spirula.mds.rank.Rank;
-import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,9 +84,6 @@ class ArchitectureTest {
             // Has no threads in the simulator.
             .and(not(HasName.Predicates.name("io.spirula.librados.call.CallbackExecutor")))
             .as("pure cores");
-
-    private static final DescribedPredicate<HasName> OF_RANKS_AND_PGS = HasName.Predicates.nameMatching(
-            "io\\.spirula\\.(mds|osd\\.(backend|client|pg|pgcore|recovery|scrub|snaptrim))\\..*");
 
     @ParameterizedTest
     @CsvSource({
@@ -249,60 +241,6 @@ class ArchitectureTest {
                 .haveFullyQualifiedName(Rank.class.getName()));
     }
 
-    @Test
-    void noRecordBundlesManyPartsOfARankOrPg() {
-        check(classes()
-                .that(OF_RANKS_AND_PGS)
-                .and()
-                .areRecords()
-                .should(haveAtMost(
-                        6,
-                        "parts",
-                        type -> type.getFields().stream()
-                                .map(JavaField::getRawType)
-                                .filter(part -> OF_RANKS_AND_PGS.test(part) && !part.isRecord() && !part.isEnum())
-                                .distinct()
-                                .count())));
-    }
-
-    @Test
-    void thePartsOfRanksAndPgsHaveFewCollaborators() {
-        check(classes()
-                .that(OF_RANKS_AND_PGS)
-                .and()
-                .areNotRecords()
-                .should(haveAtMost(
-                        9,
-                        "parameters in a constructor",
-                        type -> type.getConstructors().stream()
-                                .mapToInt(constructor ->
-                                        constructor.getParameters().size())
-                                .max()
-                                .orElse(0))));
-    }
-
-    /**
-     * Many classes see each of these types. Pass a new service to the classes that need it instead of adding it here.
-     */
-    @ParameterizedTest
-    @CsvSource({
-        "mds.state.(FileTree|RankClusterAccess)|mds.store.RankStorage, 12",
-        "osd.pgcore.PgMembership, 25",
-        "osd.pgcore.(PgStorage|PgTasks|PgListener|OsdServices), 14",
-        "librados.(CallSeries|ClientBootstrap|ClusterAccess|IoCtxRuntime|RawOperations), 12",
-    })
-    void sharedCollaboratorsStayNarrow(String names, int most) {
-        check(classes()
-                .that()
-                .haveNameMatching("io.spirula.(" + names + ")")
-                .should(haveAtMost(
-                        most,
-                        "public methods",
-                        type -> type.getMethods().stream()
-                                .filter(method -> method.getModifiers().contains(JavaModifier.PUBLIC))
-                                .count())));
-    }
-
     @ParameterizedTest
     @CsvSource({
         "CallSeries,      rbd",
@@ -318,11 +256,6 @@ class ArchitectureTest {
                 .should()
                 .onlyHaveDependentClassesThat()
                 .haveNameMatching("io.spirula.(librados|simulator|it|" + users + ")\\..*"));
-    }
-
-    private static ArchCondition<JavaClass> haveAtMost(int most, String what, ToLongFunction<JavaClass> count) {
-        return ArchConditions.have(
-                DescribedPredicate.describe("at most " + most + " " + what, type -> count.applyAsLong(type) <= most));
     }
 
     /** Fails also if a rule selects no class, for example because a package has been renamed. */

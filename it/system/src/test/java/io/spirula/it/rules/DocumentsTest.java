@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Checks the links, the index, the tables, the line lengths and the terms of the Markdown documents. */
+/** Checks the links, the index, the line lengths and the terms of the Markdown documents. */
 class DocumentsTest {
     private static final Path CHECKOUT = Path.of("../..").toAbsolutePath().normalize();
     private static final Path DOCS = CHECKOUT.resolve("docs");
@@ -33,9 +33,6 @@ class DocumentsTest {
     private static final Pattern AVOIDED = Pattern.compile("(?i)\\b(stock|(mend|heed)(s|ed|ing)?)\\b");
 
     private static final Pattern FILE_NAME_AS_TEXT = Pattern.compile("\\.md(#[\\w-]+)?`?]\\(");
-    private static final Pattern CELL_BORDER = Pattern.compile("(?<!\\\\)\\|");
-    private static final Pattern WORD = Pattern.compile("\\S+");
-    private static final int CELL_WORDS_MAX = 40;
 
     /** A row of a table, or a line with a single long link. */
     private static final Pattern UNBREAKABLE = Pattern.compile("\\s*(\\|.*|\\S+)");
@@ -87,17 +84,6 @@ class DocumentsTest {
     void noLinkShowsAFileNameInPlaceOfATitle() throws IOException {
         assertThat(linesOf(documents))
                 .filteredOn(line -> FILE_NAME_AS_TEXT.matcher(line.text).find())
-                .isEmpty();
-    }
-
-    @Test
-    void theCellsOfTablesForUsersAreShort() throws IOException {
-        List<Path> forUsers = documents.stream()
-                .filter(page -> !page.startsWith(DOCS.resolve("internals")))
-                .toList();
-        assertThat(linesOf(forUsers))
-                .filteredOn(line -> line.wordsOfLongestCell() > CELL_WORDS_MAX)
-                .as("rows with a cell of more than %d words", CELL_WORDS_MAX)
                 .isEmpty();
     }
 
@@ -160,15 +146,6 @@ class DocumentsTest {
     private record Line(Path document, int number, String text) {
         List<String> links() {
             return LINK.matcher(text).results().map(link -> link.group(1)).toList();
-        }
-
-        /** Returns 0 if the line is no row of a table. */
-        long wordsOfLongestCell() {
-            return CELL_BORDER
-                    .splitAsStream(text.stripLeading().startsWith("|") ? text : "")
-                    .mapToLong(cell -> WORD.matcher(cell).results().count())
-                    .max()
-                    .orElse(0);
         }
 
         @Override

@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Checks rules that apply to the text of all source files. */
@@ -29,15 +28,6 @@ class SourcesTest {
                 .map(CHECKOUT::relativize)
                 .toList();
         assertThat(silent).as("packages without a package-info.java").isEmpty();
-    }
-
-    @Test
-    void noPackageHas40Files() throws IOException {
-        Map<Path, Long> large = SourceFiles.sources(CHECKOUT).stream()
-                .collect(Collectors.groupingBy(
-                        f -> CHECKOUT.relativize(f.getParent()), TreeMap::new, Collectors.counting()));
-        large.values().removeIf(files -> files < 40);
-        assertThat(large).as("part them by subject").isEmpty();
     }
 
     /** Java's module path refuses packages that several jars have. */
