@@ -196,10 +196,7 @@ class SimulatorTest {
         assertThat(run(seed, settings).faults()).containsKey("wrong-shard");
     }
 
-    /**
-     * Repeats runs that once failed. They are ordinary runs by now, because each change of a daemon changes the events
-     * of a seed. ActingSetChoiceTest has the case of seed 131217, and ScrubTest that of seed 304641.
-     */
+    /** Runs fixed seeds with various options. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         11      | --calls 0 --watchers 0 --nemeses pools,crash-everything
