@@ -92,6 +92,7 @@ case $kind in
       options="$options -XX:Tier4BackEdgeThreshold=200000"
     fi
     if [ "$cache" = ceph-osd ]; then # What survives one collection is mostly log entries.
+      # G1's young collections then run no Cleaner, so a buffer that nobody has released returns to its pool late.
       options="$options -XX:MaxTenuringThreshold=0"
     fi
     if [ "$cache" = spirula-server ]; then

@@ -40,7 +40,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The client for the transit secrets engine of Vault and OpenBao. It uses only {@code datakey} and {@code decrypt},
- * because {@code encrypt} would create an unknown key. It need not be closed.
+ * because {@code encrypt} would create an unknown key. It sends no {@code associated_data}: {@code datakey} ignores
+ * that, so that {@code decrypt} would then fail with it. The client need not be closed.
  */
 public final class VaultTransit implements Kms {
     /** The time for a call, including its wait in the queue. */

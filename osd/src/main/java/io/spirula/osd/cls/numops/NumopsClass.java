@@ -15,7 +15,7 @@ import java.util.function.DoubleBinaryOperator;
 
 /**
  * The object class {@code numops}: adds to and multiplies numbers that are stored as text in omap values. A missing key
- * counts as 0.
+ * counts as 0. As in Ceph, a result keeps only ten significant digits.
  */
 public final class NumopsClass implements ObjectClass {
     @Override

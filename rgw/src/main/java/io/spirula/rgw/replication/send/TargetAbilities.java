@@ -6,7 +6,10 @@ import java.util.Set;
 
 /** The features of a target, as the requests so far have shown them. */
 final class TargetAbilities {
-    /** Whether writes carry If-Match, If-None-Match and checksums, which not all servers understand. */
+    /**
+     * Whether writes carry If-Match, If-None-Match and checksums, which not all servers understand. MinIO honors
+     * If-Match for a PUT, but ignores it for a DELETE.
+     */
     boolean takesOptionalHeaders = true;
 
     /** Whether writes carry x-amz-tagging, which Cloudflare R2 and Backblaze B2 refuse. */
