@@ -22,6 +22,16 @@ updates:
       actions:
         patterns: ["*"]
 
+  - package-ecosystem: npm
+    directory: /.ci/lint
+    schedule:
+      interval: weekly
+    commit-message:
+      prefix: ci
+    groups:
+      linters:
+        patterns: ["*"]
+
   - package-ecosystem: docker
     directory: /tools/packaging
     schedule:

@@ -21,6 +21,11 @@ public final class InstalledPrograms {
         return require(PATH.resolve("conda/bin", program), "conda-forge's " + program);
     }
 
+    /** Returns the directory with the programs of {@code .ci/lint/check}. */
+    public static Path linters() {
+        return require(PATH.resolve("linters/bin"), "The set of linters");
+    }
+
     /** Returns the directory with the programs of {@code it/system/kubernetes/lab}. */
     public static Path kubernetes() {
         return require(PATH.resolve("kubernetes"), "Kubernetes");

@@ -1,0 +1,1 @@
+"""The programs that the script `integrations` runs against Spirula, one in each module."""
