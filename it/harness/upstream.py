@@ -1,5 +1,6 @@
-"""A cluster of upstream Ceph's daemons, for comparisons with Spirula."""
+"""A cluster of upstream Ceph's daemons, for comparisons with Spirula and for the system tests."""
 import glob
+import json
 import os
 import shutil
 import signal
@@ -7,6 +8,7 @@ import subprocess
 import sys
 import time
 import uuid
+from concurrent.futures import ThreadPoolExecutor
 
 from .checks import expect
 from .local_cluster import LocalCluster
@@ -24,6 +26,13 @@ AS_ON_SSD = {
     "osd recovery sleep hdd": 0,
     "osd recovery sleep degraded hdd": 0,
     "osd recovery max active hdd": 10,
+}
+OSD_DEFAULTS = {"bluestore block size": 20 << 30, "osd memory target": 2 << 30, **AS_ON_SSD}
+
+CAPABILITIES = {
+    "client": {"mon": "allow *", "osd": "allow *", "mgr": "allow *"},
+    "mgr": {"mon": "allow profile mgr", "osd": "allow *"},
+    "osd": {"mon": "allow profile osd", "osd": "allow *", "mgr": "allow profile osd"},
 }
 
 SUITE, RELEASE_VARIABLE = "forky", "SPIRULA_CEPH_RELEASE"
@@ -48,45 +57,64 @@ def enter_release(*packages):
 
 
 class CephCluster(LocalCluster):
-    """One monitor, one manager and some OSDs of the Ceph on the PATH, with cephx, pools of size 3 and `AS_ON_SSD`.
+    """One monitor, one manager and some OSDs of the Ceph on the PATH, with cephx and pools of size 3.
 
     `settings` and `osd_settings` add to the sections [global] and [osd] of ceph.conf, or replace their values.
+    `osd_defaults` has the values with which [osd] begins.
     """
 
     kind, title = "ceph", "Ceph"
 
-    def __init__(self, directory, settings=None, osd_settings=None, msgr1=True):
+    def __init__(self, directory, settings=None, osd_settings=None, msgr1=True, osd_defaults=OSD_DEFAULTS):
         super().__init__(directory)
-        self.settings, self.osd_settings, self.msgr1 = settings or {}, osd_settings or {}, msgr1
+        self.settings, self.osd_settings, self.msgr1 = settings or {}, osd_defaults | (osd_settings or {}), msgr1
         self.osds = []
 
     @staticmethod
     def program(name):
         return name
 
-    def start(self, osds=3):
-        """Creates the cluster and starts it."""
+    def start(self, osds=3, ports=None):
+        """Creates the cluster and starts it. `ports` are the monitor's, for msgr2 and msgr1."""
         self.osds = [f"osd.{i}" for i in range(osds)]
         for name in ("run", "log", "mon.a", "mgr.x", *self.osds):
             os.makedirs(f"{self.directory}/{name}")
         fsid, keyring, monmap = str(uuid.uuid4()), f"{self.directory}/keyring", f"{self.directory}/monmap"
-        protocols = ("v2", "v1") if self.msgr1 else ("v2",)
-        addresses = f"[{','.join(f'{protocol}:127.0.0.1:{free_port()}' for protocol in protocols)}]"
+        endpoints = zip(("v2", "v1") if self.msgr1 else ("v2",), ports or (free_port(), free_port()))
+        addresses = f"[{','.join(f'{protocol}:127.0.0.1:{port}' for protocol, port in endpoints)}]"
         self.write_conf(fsid, addresses)
-        every = ["--cap", "mon", "allow *", "--cap", "osd", "allow *", "--cap", "mgr", "allow *"]
-        run("ceph-authtool", "--create-keyring", keyring, "--gen-key", "-n", "mon.", "--cap", "mon", "allow *")
-        for name in ("client.admin", "mgr.x", *self.osds):
-            run("ceph-authtool", keyring, "--gen-key", "-n", name, *every)
+        self.write_keyring(keyring)
         run("monmaptool", "--create", "--fsid", fsid, "--addv", "a", addresses, monmap)
         self.run("ceph-mon", "--mkfs", "-i", "a", "--monmap", monmap, "--keyring", keyring)
         self.revive("mon.a")
-        self.ceph("auth", "import", "-i", keyring)
+        identities = [str(uuid.uuid4()) for _ in self.osds]
+        self.register(keyring, identities)
         self.revive("mgr.x")
-        for number, osd in enumerate(self.osds):
-            identity = str(uuid.uuid4())
-            self.ceph("osd", "new", identity, str(number))
-            self.run("ceph-osd", "-i", str(number), "--mkfs", "--osd-uuid", identity)
-            self.revive(osd)
+        with ThreadPoolExecutor() as threads:  # A new OSD mostly waits for its disk and for the monitor.
+            list(threads.map(self.create_osd, range(osds), identities))
+
+    def write_keyring(self, keyring):
+        run("ceph-authtool", "--create-keyring", keyring, "--gen-key", "-n", "mon.", "--cap", "mon", "allow *")
+        for name in ("client.admin", "mgr.x", *self.osds):
+            words = [word for capability in CAPABILITIES[name.split(".")[0]].items() for word in ("--cap", *capability)]
+            run("ceph-authtool", keyring, "--gen-key", "-n", name, *words)
+
+    def register(self, keyring, identities):
+        """Tells the monitor the keys and the OSDs' UUIDs. One connection costs less than a `ceph` for each command."""
+        with open(keyring, "rb") as f:
+            commands = [({"prefix": "auth import"}, f.read())]
+        commands += [({"prefix": "osd new", "uuid": identity, "id": i}, b"") for i, identity in enumerate(identities)]
+        client = self.new_client(rados_mon_op_timeout=str(self.timeout))
+        try:
+            for command, data in commands:
+                code, _, error = client.mon_command(json.dumps(command), data)
+                expect(code == 0, f"{command['prefix']} on {self.directory}: {error}")
+        finally:
+            client.shutdown()
+
+    def create_osd(self, number, identity):
+        self.run("ceph-osd", "-i", str(number), "--mkfs", "--osd-uuid", identity)
+        self.revive(f"osd.{number}")
 
     def write_conf(self, fsid, addresses):
         common = {
@@ -108,10 +136,9 @@ class CephCluster(LocalCluster):
             "mon data avail crit": 1,
             **({} if self.msgr1 else {"ms bind msgr1": "false"}),
         }
-        osd = {"bluestore block size": 20 << 30, "osd memory target": 2 << 30, **AS_ON_SSD}
         # The default of Debian's Ceph 20.2.4 is a relative path, with which its OSDs find no object class.
         classes = run("ceph-conf", "-c", "/dev/null", "--show-config-value", "osd_class_dir")
-        osd["osd class dir"] = os.path.join("/", classes.strip())
+        osd = {"osd class dir": os.path.join("/", classes.strip())}
         for section, values in (("global", common | self.settings), ("osd", osd | self.osd_settings)):
             self.configure(f"[{section}]\n" + "".join(f"{name} = {value}\n" for name, value in values.items()))
 

@@ -221,8 +221,8 @@ class BadArgumentsTest {
     private static void record(String descriptions) throws IOException {
         UpstreamCeph.require();
         List<Answer> answers = new ArrayList<>();
-        try (UpstreamCluster cluster =
-                        UpstreamCluster.start(1, "paxos min wait = 0.01\npaxos propose interval = 0.05\n");
+        try (UpstreamCluster cluster = UpstreamCluster.startWithAllModules(
+                        1, "paxos min wait = 0.01\npaxos propose interval = 0.05\n");
                 Rados rados = Rados.builder()
                         .conf(cluster.conf())
                         .option("rados_mon_op_timeout", "3s")

@@ -179,7 +179,7 @@ class CommandComparisonTest {
         for (String[] option : OPTIONS) {
             options.append(option[0]).append(" = ").append(option[1]).append('\n');
         }
-        try (UpstreamCluster cluster = UpstreamCluster.start(OSDS, options.toString());
+        try (UpstreamCluster cluster = UpstreamCluster.startWithAllModules(OSDS, options.toString());
                 Rados rados = Rados.builder()
                         .conf(cluster.conf())
                         .option("rados_mon_op_timeout", "20s")

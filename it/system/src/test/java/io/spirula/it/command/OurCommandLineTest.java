@@ -32,7 +32,7 @@ class OurCommandLineTest {
     @BeforeAll
     static void start() throws IOException {
         UpstreamCeph.require();
-        cluster = UpstreamCluster.start(1, "");
+        cluster = UpstreamCluster.startWithAllModules(1, "");
         // The help and the suggestions change when the manager has loaded its modules.
         Await.that(
                 "the commands of the manager's modules",

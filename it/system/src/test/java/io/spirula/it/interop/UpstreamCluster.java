@@ -9,13 +9,32 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Map;
-import java.util.UUID;
 
 /**
  * Runs an upstream Ceph cluster on the loopback interface with cephx: one monitor, one manager, and OSDs with BlueStore
- * on files. Closing it deletes the cluster.
+ * on files. The Python harness creates it, by way of {@code it/system/start-upstream}. Closing it deletes the cluster.
  */
 public final class UpstreamCluster implements AutoCloseable {
+    private static final String OPTIONS = """
+            osd pool default size = 2
+            osd pool default min size = 1
+            mon allow pool delete = true
+            mon warn on insecure global id reclaim = false
+            mon warn on insecure global id reclaim allowed = false
+            """;
+
+    private static final String OSD_OPTIONS = """
+            bluestore block size = 4294967296
+            osd memory target = 1073741824
+            """;
+
+    /** The manager imports even the modules that are not enabled. Those that are always on must stay available. */
+    private static final String WITHOUT_OPTIONAL_MODULES = """
+            mgr initial modules =
+            mgr disabled modules = alerts diskprediction_local influx insights iostat localpool mirroring nfs \
+            osd_perf_query osd_support prometheus restful selftest snap_schedule stats telegraf test_orchestrator zabbix
+            """;
+
     private final Path directory;
     private final int osds;
     private final Shell shell;
@@ -32,7 +51,7 @@ public final class UpstreamCluster implements AutoCloseable {
     }
 
     /**
-     * Starts a cluster.
+     * Starts a cluster whose manager has only the modules that are always on.
      *
      * @param options additional lines for the configuration of all daemons
      */
@@ -42,11 +61,30 @@ public final class UpstreamCluster implements AutoCloseable {
 
     /** Starts a cluster of a certain release, with the types of keys that this release prefers. */
     public static UpstreamCluster start(UpstreamRelease release, int osds, String options) throws IOException {
+        return launch(release, osds, WITHOUT_OPTIONAL_MODULES + options);
+    }
+
+    /** Starts a cluster whose manager has all its modules and their commands, which takes more processor time. */
+    public static UpstreamCluster startWithAllModules(int osds, String options) throws IOException {
+        UpstreamCluster cluster = launch(UpstreamRelease.CHOSEN, osds, options);
+        try {
+            Await.that(
+                    "the upstream manager",
+                    () -> OurCeph.output(cluster.conf(), "mgr stat -f json"),
+                    stat -> stat.replace(" ", "").contains("\"available\":true"));
+            return cluster;
+        } catch (AssertionError e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    private static UpstreamCluster launch(UpstreamRelease release, int osds, String options) throws IOException {
         UpstreamCluster cluster = new UpstreamCluster(Files.createTempDirectory("upstream-ceph"), release, osds);
         try {
             cluster.create(options);
             return cluster;
-        } catch (AssertionError | IOException e) {
+        } catch (AssertionError e) {
             cluster.close();
             throw e;
         }
@@ -75,129 +113,25 @@ public final class UpstreamCluster implements AutoCloseable {
     }
 
     public void startOsd(int osd) {
-        run("ceph-osd", "-i", Integer.toString(osd));
+        shell.run("ceph-osd", "-i", Integer.toString(osd), "-c", conf().toString())
+                .ok();
     }
 
-    private void create(String options) throws IOException {
-        int port = FreePorts.row(2);
-        String fsid = UUID.randomUUID().toString();
-        String addresses = "[v2:127.0.0.1:" + port + ",v1:127.0.0.1:" + (port + 1) + "]";
-        Files.createDirectories(directory.resolve("run"));
-        Files.createDirectories(directory.resolve("log"));
-        Files.writeString(conf(), """
-            [global]
-            fsid = %2$s
-            mon host = %3$s
-            mon initial members = a
-            public network = 127.0.0.0/8
-            osd pool default size = 2
-            osd pool default min size = 1
-            osd crush chooseleaf type = 0
-            osd pool default pg autoscale mode = off
-            run dir = %1$s/run
-            admin socket = %1$s/run/$name.asok
-            log file = %1$s/log/$name.log
-            pid file = %1$s/run/$name.pid
-            keyring = %1$s/keyring
-            mon data = %1$s/$name
-            mgr data = %1$s/$name
-            osd data = %1$s/$name
-            mon allow pool delete = true
-            mon data avail warn = 1
-            mon data avail crit = 1
-            mon warn on insecure global id reclaim = false
-            mon warn on insecure global id reclaim allowed = false
-            %4$s
-            [osd]
-            osd class dir = %5$s
-            bluestore block size = 4294967296
-            osd memory target = 1073741824
-            """.formatted(directory, fsid, addresses, options, classDirectory()));
-        String keyring = directory.resolve("keyring").toString();
-        String monmap = directory.resolve("monmap").toString();
-        tool("ceph-authtool --create-keyring " + keyring + " --gen-key -n mon. --cap mon", "allow *");
-        run(
-                "ceph-authtool",
-                keyring,
-                "--gen-key",
-                "-n",
-                "client.admin",
-                "--cap",
-                "mon",
-                "allow *",
-                "--cap",
-                "osd",
-                "allow *",
-                "--cap",
-                "mgr",
-                "allow *");
-        run(
-                "ceph-authtool",
-                keyring,
-                "--gen-key",
-                "-n",
-                "mgr.x",
-                "--cap",
-                "mon",
-                "allow profile mgr",
-                "--cap",
-                "osd",
-                "allow *");
-        for (int i = 0; i < osds; i++) {
-            run(
-                    "ceph-authtool",
-                    keyring,
-                    "--gen-key",
-                    "-n",
-                    "osd." + i,
-                    "--cap",
-                    "mon",
-                    "allow profile osd",
-                    "--cap",
-                    "osd",
-                    "allow *",
-                    "--cap",
-                    "mgr",
-                    "allow profile osd");
-        }
-        run("monmaptool", "--create", "--fsid", fsid, "--addv", "a", addresses, monmap);
-        Files.createDirectories(directory.resolve("mon.a"));
-        run("ceph-mon", "--mkfs", "-i", "a", "--monmap", monmap, "--keyring", keyring);
-        run("ceph-mon", "-i", "a");
-        run("ceph", "auth", "import", "-i", keyring);
-        Files.createDirectories(directory.resolve("mgr.x"));
-        run("ceph-mgr", "-i", "x");
-        for (int i = 0; i < osds; i++) {
-            String uuid = UUID.randomUUID().toString();
-            String id = Integer.toString(i);
-            Files.createDirectories(directory.resolve("osd." + i));
-            OurCeph.run(conf(), "osd", "new", uuid, id).ok();
-            run("ceph-osd", "-i", id, "--mkfs", "--osd-uuid", uuid);
-            run("ceph-osd", "-i", id);
-        }
+    private void create(String options) {
+        shell.run(
+                        "/usr/bin/python3",
+                        "-B",
+                        "start-upstream",
+                        directory.toString(),
+                        Integer.toString(osds),
+                        Integer.toString(FreePorts.row(2)),
+                        OPTIONS + options,
+                        OSD_OPTIONS)
+                .ok();
         Await.that(
                 "all upstream OSDs up",
                 () -> OurCeph.output(conf(), "osd stat -f json"),
                 stat -> stat.contains("\"num_up_osds\":" + osds));
-    }
-
-    /** Returns the default directory of object classes as an absolute path. In Debian's 20.2.4 it is relative. */
-    private Path classDirectory() {
-        Shell.Result shown = shell.run("ceph-conf", "-c", "/dev/null", "--show-config-value", "osd_class_dir");
-        return Path.of("/").resolve(shown.ok().out().strip());
-    }
-
-    private void tool(String words, String last) {
-        String[] split = (words + " x").split(" ");
-        split[split.length - 1] = last;
-        run(split);
-    }
-
-    private void run(String... command) {
-        String[] withConf = java.util.Arrays.copyOf(command, command.length + 2);
-        withConf[command.length] = "-c";
-        withConf[command.length + 1] = conf().toString();
-        shell.run(command[0].contains("tool") ? command : withConf).ok();
     }
 
     @Override
