@@ -141,7 +141,7 @@ for jar in $jars; do
   path=$path:$home/lib/$jar used=${used:+$used:}$jar
 done
 runs() { [ "$cache" = "$1" ] || [ "$cache" = spirula-server ]; }
-if runs ceph-mds && [ -d "$home/lib/fs-hooks" ]; then # jars with hooks, see docs/use/cephfs-hooks.md
+if runs ceph-mds && [ -d "$home/lib/fs-hooks" ]; then # jars with hooks, see docs/use/hooks.md
   path="$path:$home/lib/fs-hooks/*"
 fi
 if runs ceph-osd && [ -d "$home/lib/rados-classes" ]; then # jars with object classes, see docs/use/object-classes.md

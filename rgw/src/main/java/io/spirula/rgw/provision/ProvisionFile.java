@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Reads the declarations of a provisioning file, as docs/reference/provisioning-file.md lists them. All mistakes that
- * do not depend on the stored state are found here, and are {@link io.spirula.common.config.ConfigException}s.
+ * Reads the declarations of a provisioning file, as docs/operate/provisioning.md lists them. All mistakes that do not
+ * depend on the stored state are found here, and are {@link io.spirula.common.config.ConfigException}s.
  */
 public final class ProvisionFile {
     /** The limit of a file's size. A Kubernetes ConfigMap holds twice as much. */

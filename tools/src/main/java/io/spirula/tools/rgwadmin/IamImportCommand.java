@@ -49,7 +49,7 @@ final class IamImportCommand {
         plan.findings().lines().forEach(session.err()::println);
         session.err()
                 .println("NOTE: temporary credentials, and the settings of LDAP and OpenID Connect, are not in the"
-                        + " export; see docs/reference/minio-import.md#rights-that-are-not-imported");
+                        + " export; see docs/operate/from-minio.md#rights-that-are-not-imported");
         ProvisionCommand.apply(session, plan.declarations(), null);
         if (plan.findings().hasErrors()) {
             throw new CommandFailed(1);

@@ -68,7 +68,7 @@ class DataPlatformsGuideTest {
         run("start vault vault server -dev -dev-no-store-token -dev-root-token-id=root"
                 + " -dev-listen-address=127.0.0.1:$((P + 10))");
         awaitLog("vault", "Root Token");
-        run(new GuidePage("use/s3-encryption.md", temp).blocks("Set up Vault").getFirst() + """
+        run(new GuidePage("operate/encryption.md", temp).blocks("Set up Vault").getFirst() + """
                 vault write -f transit/keys/s3-lake
                 echo "rgw_crypt_require_ssl = false" >> s3.conf
                 mkdir disk{1..4}

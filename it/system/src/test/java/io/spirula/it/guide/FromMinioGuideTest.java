@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Executes docs/operate/from-minio.md with a real MinIO, and then docs/operate/standalone-to-cluster.md. */
+/** Executes docs/operate/from-minio.md with a real MinIO, and then docs/operate/standalone.md. */
 @SystemTest
 @Tag(Tier.Nightly.GUIDES)
 class FromMinioGuideTest {
@@ -52,7 +52,7 @@ class FromMinioGuideTest {
 
     FromMinioGuideTest(@TempDir Path temp) throws IOException {
         moving = new GuidePage("operate/from-minio.md", temp);
-        growing = new GuidePage("operate/standalone-to-cluster.md", temp);
+        growing = new GuidePage("operate/standalone.md", temp);
     }
 
     @BeforeAll

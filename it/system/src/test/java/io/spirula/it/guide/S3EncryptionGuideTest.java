@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Executes docs/use/s3-encryption.md with a real Vault, which demands a client certificate. */
+/** Executes docs/operate/encryption.md with a real Vault, which demands a client certificate. */
 @SystemTest
 class S3EncryptionGuideTest {
     private static final String MARKER = "contents-of-the-payroll";
@@ -86,7 +86,7 @@ class S3EncryptionGuideTest {
 
     S3EncryptionGuideTest(@TempDir Path temp) throws IOException {
         this.temp = temp;
-        guide = new GuidePage("use/s3-encryption.md", temp);
+        guide = new GuidePage("operate/encryption.md", temp);
     }
 
     @BeforeEach

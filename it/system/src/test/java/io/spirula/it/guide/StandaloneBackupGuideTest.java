@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Executes docs/operate/standalone-backup.md, on a gateway that encrypts all objects and has a wrapping key. */
+/** Executes docs/operate/standalone.md, on a gateway that encrypts all objects and has a wrapping key. */
 @SystemTest
 @Tag(Tier.Nightly.GUIDES)
 class StandaloneBackupGuideTest {
@@ -37,7 +37,7 @@ class StandaloneBackupGuideTest {
 
     StandaloneBackupGuideTest(@TempDir Path temp) throws IOException {
         Prerequisites.installed("curl", "curl");
-        page = new GuidePage("operate/standalone-backup.md", temp);
+        page = new GuidePage("operate/standalone.md", temp);
     }
 
     @AfterEach
