@@ -126,10 +126,8 @@ public record GatewayMetadataBackup(List<Entry> entries) {
      * created during the backup, and garbage collection would remove the indexes of those buckets.
      */
     public CompletableFuture<GatewayMetadataBackup> restore(GatewayStorageLayer gateway) {
-        // The store decides on epochs before it gets the backup's master key, with which old tokens would open.
         return decrypted(gateway.keyRing())
-                .thenCompose(plain ->
-                        SessionEpochs.of(gateway).thenCompose(epochs -> plain.restoreRecords(gateway, epochs)));
+                .thenCompose(plain -> plain.restoreRecords(gateway, new SessionEpochs(gateway)));
     }
 
     private CompletableFuture<GatewayMetadataBackup> restoreRecords(GatewayStorageLayer gateway, SessionEpochs epochs) {
@@ -192,16 +190,17 @@ public record GatewayMetadataBackup(List<Entry> entries) {
     }
 
     /**
-     * Adds the backup's keys to the ring. A master key returns to its own record only where gateways of release 0.1 may
-     * need it, in this zone or in others of the backup's realm. Fails if objects may then need another master key.
+     * Adds the backup's keys to the ring. A master key returns to its own record only if other zones of the backup's
+     * realm may still use it. Fails if objects may then need another master key.
      */
     private CompletableFuture<?> restoreKeys(GatewayStorageLayer gateway, GatewayMetadataBackup present) {
         KeyRing ring = gateway.keyRing();
-        boolean isFinalized = ring.isFinalized().getAsBoolean();
+
         boolean hasBuckets = !present.in(TableSection.BUCKET).isEmpty();
         boolean needsRecord = masterKey().isPresent()
                 && !masterKey().equals(present.masterKey())
-                && (!isFinalized || hasRealm() && !present.hasRealm());
+                && hasRealm()
+                && !present.hasRealm();
         if (needsRecord && hasBuckets && present.masterKey().isPresent()) {
             throw AdminError.INVALID.exception(
                     "the gateway has another key for SSE-S3 than the backup, and only one can stay:"

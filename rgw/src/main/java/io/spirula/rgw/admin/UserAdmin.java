@@ -173,10 +173,10 @@ public record UserAdmin(GatewayStorageLayer gateway, UserDefaults defaults) {
                 throw missing;
             }
             AdminError.CONFLICT.throwIf(attempt == MAX_ATTEMPTS, "the user is being modified concurrently");
-            return SessionEpochs.afterEdit(gateway, before, change.apply(before))
-                    .thenCompose(after -> checkAliases(before, after)
-                            .thenCompose(x -> gateway.users().replace(before, after))
-                            .thenApply(held -> AttemptOutcome.doneIf(held, after)));
+            User after = new SessionEpochs(gateway).afterEdit(before, change.apply(before));
+            return checkAliases(before, after)
+                    .thenCompose(x -> gateway.users().replace(before, after))
+                    .thenApply(held -> AttemptOutcome.doneIf(held, after));
         }));
     }
 
@@ -235,8 +235,7 @@ public record UserAdmin(GatewayStorageLayer gateway, UserDefaults defaults) {
      */
     public CompletableFuture<User> revokeSessions(AdminParameters parameters) {
         String id = parameters.user();
-        return SessionEpochs.required(gateway)
-                .thenCompose(epochs -> edit(id, notFound(), epochs::renewed))
+        return edit(id, notFound(), new SessionEpochs(gateway)::renewed)
                 .thenCompose(user -> user.isAccount()
                         ? new SessionRevocation(gateway)
                                 .revokeAccount(user.id())

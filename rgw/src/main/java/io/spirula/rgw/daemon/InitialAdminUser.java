@@ -40,11 +40,11 @@ record InitialAdminUser(GatewayStorageLayer gateway, boolean isRoot) {
                 return CompletableFuture.completedFuture(key);
             }
             // A new epoch also ends the tokens that name no key: those of 0.1.0, and those from a copy of the store.
-            CompletableFuture<User> complete =
-                    isRoot && before != null && !after.keys().containsAll(before.keys())
-                            ? SessionEpochs.of(gateway).thenApply(epochs -> epochs.renewed(after))
-                            : CompletableFuture.completedFuture(after);
-            return complete.thenCompose(user -> gateway.users().replace(before, user))
+            User complete = isRoot && before != null && !after.keys().containsAll(before.keys())
+                    ? new SessionEpochs(gateway).renewed(after)
+                    : after;
+            return gateway.users()
+                    .replace(before, complete)
                     .thenCompose(done -> done ? CompletableFuture.completedFuture(key) : findAgain(before, given, key));
         });
     }

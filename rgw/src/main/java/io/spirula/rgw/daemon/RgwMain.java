@@ -30,6 +30,7 @@ import io.spirula.common.daemon.CrashReporter;
 import io.spirula.common.daemon.DaemonCommandLine;
 import io.spirula.common.daemon.DaemonMainRunner;
 import io.spirula.common.daemon.DaemonOwner;
+import io.spirula.common.daemon.GatedFormat;
 import io.spirula.common.daemon.MetricsEndpoint;
 import io.spirula.common.daemon.MonitorNames;
 import io.spirula.common.daemon.SecretOutput;
@@ -61,7 +62,6 @@ import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.User;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.file.FileStore;
 import io.spirula.rgw.store.rados.RadosStore;
 import io.spirula.rgw.store.rados.RadosStoreSettings;
@@ -506,7 +506,7 @@ public final class RgwMain {
                 DamagedIndexMonitor indexes = new DamagedIndexMonitor(
                         gateway.objects(), store.repair().orElseThrow(), reactor);
                 indexes.start();
-                remindOfUpgrade(reactor, store);
+
                 new SyncStatusReporter(
                                 reactor,
                                 rados,
@@ -588,17 +588,6 @@ public final class RgwMain {
         }
     }
 
-    /** Logs once a day that the upgrade is not finalized. That is no health warning, because the store works. */
-    private static void remindOfUpgrade(NettyReactor reactor, GatewayStore store) {
-        if (store.format() != StoreFormat.newest()) {
-            LOG.warn(
-                    "the store still has the format {}: when all gateways are upgraded and you will not go back,"
-                            + " run 'radosgw-admin upgrade finalize'",
-                    store.format().release());
-            reactor.schedule(Duration.ofDays(1), () -> remindOfUpgrade(reactor, store));
-        }
-    }
-
     /** Serves the admin socket. A standalone gateway has one only on request, because its host has no run_dir. */
     private @Nullable AdminSocketService administer(NettyReactor reactor, GatewayServer gateway, boolean standalone)
             throws InterruptedException {
@@ -630,6 +619,7 @@ public final class RgwMain {
                 "ceph_version", ReportedCephVersion.LONG,
                 "frontend_config#0", config.get(RGW_FRONTENDS)));
         description.putAll(program.deployment());
+        description.put(GatedFormat.METADATA_KEY, Integer.toString(GatedFormat.newestLevel()));
         String version = System.getProperty(ReportedCephVersion.SPIRULA_VERSION_PROPERTY);
         if (version != null) {
             description.put(ReportedCephVersion.SPIRULA_VERSION_KEY, version);

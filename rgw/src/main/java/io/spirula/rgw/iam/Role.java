@@ -30,7 +30,7 @@ public record Role(
         int maxSessionSeconds,
         IdentityPolicies policies,
         SortedMap<String, String> tags,
-        // 0.1.0 cannot delete a role whose JSON has fields that it does not know.
+        // A role without these fields keeps the JSON in which release 0.1 has stored it.
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String sessionEpoch,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String trustBindings)
         implements IamEntityRegistry.IamEntity {

@@ -37,22 +37,21 @@ public record SessionRevocation(GatewayStorageLayer gateway) {
      */
     public CompletableFuture<Role> revokeRole(String owner, String name) {
         IamEntityRegistry<Role> roles = IamEntityRegistry.roles(gateway);
-        return SessionEpochs.required(gateway)
-                .thenCompose(epochs -> roles.findByKey(Role.key(owner, name))
-                        .thenApply(found -> S3Error.NO_SUCH_ENTITY.throwIfNull(found, "There is no role %s.", name))
-                        .thenCompose(role -> roles.update(role.id(), epochs::renewed)));
+        return roles.findByKey(Role.key(owner, name))
+                .thenApply(found -> S3Error.NO_SUCH_ENTITY.throwIfNull(found, "There is no role %s.", name))
+                .thenCompose(role -> roles.update(role.id(), new SessionEpochs(gateway)::renewed));
     }
 
     /** Ends the sessions of all members and roles of an IAM account. */
     public CompletableFuture<?> revokeAccount(String account) {
         IamEntityRegistry<Role> roles = IamEntityRegistry.roles(gateway);
-        return SessionEpochs.required(gateway)
-                .thenCompose(epochs -> gateway.users()
-                        .members(account)
-                        .thenCompose(members ->
-                                AsyncLoop.map(members, member -> gateway.users().update(member.id(), epochs::renewed)))
-                        .thenCompose(unused -> roles.list(account, Role::id))
-                        .thenCompose(ids -> AsyncLoop.map(ids, id -> roles.update(id, epochs::renewed))));
+        SessionEpochs epochs = new SessionEpochs(gateway);
+        return gateway.users()
+                .members(account)
+                .thenCompose(members ->
+                        AsyncLoop.map(members, member -> gateway.users().update(member.id(), epochs::renewed)))
+                .thenCompose(unused -> roles.list(account, Role::id))
+                .thenCompose(ids -> AsyncLoop.map(ids, id -> roles.update(id, epochs::renewed)));
     }
 
     /**

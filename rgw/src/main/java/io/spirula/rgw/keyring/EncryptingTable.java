@@ -82,7 +82,7 @@ public record EncryptingTable(Table table, Supplier<KeyRing> ring) implements Fo
     private CompletableFuture<RowCompareAndSet> encrypt(RowCompareAndSet change) {
         List<CellAddress> cells = secretCells(change.row(), change.values());
         KeyRing keys = ring.get();
-        if (cells.isEmpty() || !keys.isFinalized().getAsBoolean()) {
+        if (cells.isEmpty()) {
             return completedFuture(change);
         }
         return keys.primary(KeyPurpose.SECRETS).thenApply(key -> {

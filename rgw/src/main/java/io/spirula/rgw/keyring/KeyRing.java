@@ -13,7 +13,6 @@ import io.spirula.rgw.store.TableSection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -21,17 +20,16 @@ import java.util.stream.Stream;
 /**
  * Gives a gateway its keys, and creates the first ones when they are needed.
  *
- * <p>Release 0.1 has one master key for tokens and SSE-S3, in plain text. It stays in use as long as a gateway of that
- * release may run in any zone. Then it becomes version 0 of both purposes, and its own record is removed.
+ * <p>Release 0.1 has one master key for tokens and SSE-S3, in plain text. It stays in use as long as any zone of the
+ * realm has a store of that format. Then it becomes version 0 of both purposes, and its own record is removed.
  *
  * @param shared the root table, whose changes reach all zones
- * @param isFinalized tells whether no gateway of release 0.1 can use this zone's store
  * @param askMaster fetches the master zone's keys. It returns true instead if this zone may create the first ones.
  */
 public record KeyRing(
         KeySetStore store,
         Table shared,
-        BooleanSupplier isFinalized,
+
         Supplier<CompletableFuture<Boolean>> askMaster,
         Clock clock,
         RandomGenerator random) {
@@ -45,36 +43,8 @@ public record KeyRing(
      * {@link StoreException}, and changes nothing, if the wrapping key is missing or wrong.
      */
     public CompletableFuture<KeySet> unlock() {
-        if (store.hasWrappingKey() && !isFinalized.getAsBoolean()) {
-            return CompletableFuture.failedFuture(
-                    new StoreException("wrapping_key needs a store that release 0.1 cannot use:"
-                            + " run 'radosgw-admin upgrade finalize' first"));
-        }
+
         return store.applyWrappingKey();
-    }
-
-    /** Returns whether the ring has replaced the master key, so that no zone has a gateway of release 0.1. */
-    public CompletableFuture<Boolean> exists() {
-        return isFinalized.getAsBoolean()
-                ? primary(KeyPurpose.SSE).thenApply(RingKey::mayEncrypt)
-                : completedFuture(false);
-    }
-
-    /** Like {@link #exists}, but creates no ring: a finalized store without any key counts as having one. */
-    public CompletableFuture<Boolean> excludesOldRelease() {
-        if (!isFinalized.getAsBoolean()) {
-            return completedFuture(false);
-        }
-        return store.read()
-                .thenCompose(keys -> keys.primary(KeyPurpose.SSE).isPresent()
-                        ? completedFuture(true)
-                        : masterKey().thenApply(old -> old.keys().isEmpty()));
-    }
-
-    /** Returns whether the ring {@link #exists} as it was last read, which a gateway does every few seconds. */
-    public boolean isKnownToExist() {
-        return isFinalized.getAsBoolean()
-                && store.known().primary(KeyPurpose.SSE).isPresent();
     }
 
     /** Wraps the data key of an object with SSE-S3. */
@@ -129,9 +99,10 @@ public record KeyRing(
                 ? store.update(set -> withPrimary(set, purpose))
                 : askMaster
                         .get()
-                        .thenCompose(mayCreate -> mayCreate && isFinalized.getAsBoolean()
+                        .thenCompose(mayCreate -> mayCreate
                                 ? store.update(set -> withPrimary(withPrimary(set, KeyPurpose.SSE), KeyPurpose.TOKENS))
                                 : store.reload());
+        // A master zone of release 0.2 that was never finalized creates no ring, and shares only a master key.
         return keys.thenCompose(set -> set.primary(purpose)
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> shared.commit(new RowCompareAndSet(MASTER_KEY_ROW)

@@ -205,8 +205,4 @@ public final class KeySetStore {
     private boolean isCurrent(RingKey wrapped) {
         return wrappingKey.isCurrent(wrapped.secret().utf8());
     }
-
-    boolean hasWrappingKey() {
-        return !wrappingKey.isNone();
-    }
 }

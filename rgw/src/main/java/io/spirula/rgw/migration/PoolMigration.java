@@ -14,7 +14,6 @@ import io.spirula.rgw.store.PlacementLease;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.StorageClassPlacement.SourceState;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.rados.GatewayPools;
 import io.spirula.rgw.store.rados.RadosStore;
 import java.time.Duration;
@@ -69,10 +68,7 @@ public final class PoolMigration {
         if (!(gateway.store() instanceof RadosStore store)) {
             throw new StoreException("a standalone gateway has no pools");
         }
-        if (!store.format().includes(StoreFormat.V0_2)) {
-            throw new StoreException(
-                    "gateways of release 0.1 would keep using the old pool: finalize the upgrade first");
-        }
+
         if (!GatewayPools.mayHoldBlobs(pool)) {
             throw new StoreException("the pool '" + pool + "' cannot hold the data of objects");
         }

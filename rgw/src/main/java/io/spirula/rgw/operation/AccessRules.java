@@ -3,12 +3,10 @@ package io.spirula.rgw.operation;
 import io.spirula.rgw.iam.Caller;
 import io.spirula.rgw.minio.MinioPolicy;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.User;
 import io.spirula.rgw.storage.UserSettingNames;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The product whose rules a user or a bucket follows where Amazon S3 and MinIO decide differently. */
@@ -22,10 +20,6 @@ public enum AccessRules {
      */
     MINIO;
 
-    /** Says why a store refuses {@link #MINIO}. */
-    public static final String UPGRADE_ADVICE =
-            "MinIO's access rules need 'radosgw-admin upgrade finalize' in all zones";
-
     private static final String DOCUMENT = "access-rules";
 
     /**
@@ -33,11 +27,6 @@ public enum AccessRules {
      * release 0.2 replaces the policy and keeps this attribute.
      */
     private static final String POLICY_DOCUMENT = "policy-rules";
-
-    /** Returns whether no gateway of release 0.1, which would ignore {@link #MINIO}, can read the store. */
-    public static CompletableFuture<Boolean> isMinioSupported(GatewayStorageLayer gateway) {
-        return gateway.keyRing().exists();
-    }
 
     public static AccessRules of(Bucket bucket) {
         return bucket.document(DOCUMENT) == null ? S3 : MINIO;

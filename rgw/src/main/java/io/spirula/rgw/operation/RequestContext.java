@@ -17,7 +17,6 @@ import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.EvaluationBudget;
-import io.spirula.rgw.policy.PolicyDocument;
 import io.spirula.rgw.policy.PrincipalBindings;
 import io.spirula.rgw.policy.PrincipalName;
 import io.spirula.rgw.replication.ReplicationConfiguration;
@@ -369,23 +368,5 @@ public record RequestContext(
             attempt.edited = present;
             return edit.apply(present);
         });
-    }
-
-    /**
-     * Returns a policy from this request if all gateways can evaluate it. Fails with {@code error} if a condition key
-     * is misspelled, and with NotImplemented if a gateway of release 0.1 could misread it.
-     */
-    public PolicyDocument requireSupported(PolicyDocument policy, S3Error error) {
-        return requireSupported(gateway, policy, error);
-    }
-
-    /** Checks a policy that comes without a request, like {@link #requireSupported(PolicyDocument, S3Error)}. */
-    public static PolicyDocument requireSupported(GatewayStorageLayer gateway, PolicyDocument policy, S3Error error) {
-        if (policy.needsUpgrade() && !gateway.keyRing().isKnownToExist()) {
-            throw S3Error.NOT_IMPLEMENTED.exception(
-                    "A policy with " + policy.namesNeedingUpgrade().getFirst()
-                            + " needs 'radosgw-admin upgrade finalize' in all zones.");
-        }
-        return policy.requireKnownKeys(error);
     }
 }

@@ -6,7 +6,6 @@ import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.ForwardingTable;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.RowCompareAndSet;
-import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import java.util.ArrayList;
@@ -52,7 +51,7 @@ public record PackNotingTable(
         });
         List<PackNote.Unpacked> added = new ArrayList<>();
         for (StoredVersion now : after.values()) {
-            if (now.version.slot() == null && store.format().includes(StoreFormat.V0_2)) {
+            if (now.version.slot() == null && store.keepsPacks()) {
                 added.add(PackNote.Unpacked.of(
                         change.row(), now.version, now.bytes, random.nextLong() | 1, clock.steadyNow()));
                 added.getLast().addTo(change);

@@ -4,7 +4,6 @@ import io.spirula.rgw.backtrace.BlobAddress;
 import io.spirula.rgw.pack.PackTask;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.GatewayStorageLayer;
-import io.spirula.rgw.store.StoreFormat;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -62,7 +61,7 @@ public record PackMaintenance(GatewayStorageLayer gateway, PackSettings settings
     }
 
     private CompletableFuture<Void> eachBucket(Function<BucketPacks, CompletableFuture<Void>> work) {
-        return gateway.store().format().includes(StoreFormat.V0_2)
+        return gateway.store().keepsPacks()
                 ? gateway.buckets().each(bucket -> work.apply(new BucketPacks(gateway, bucket.id(), settings)))
                 : CompletableFuture.allOf();
     }

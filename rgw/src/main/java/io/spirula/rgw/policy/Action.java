@@ -312,16 +312,6 @@ public enum Action {
         };
     }
 
-    /** Returns whether release 0.1 would miss this action, which the pattern matches, or fail on the pattern. */
-    boolean isNewIn(String pattern, Set<Action> matches, EvaluationBudget budget) {
-        if (this == PASS_ROLE || this == TAG_RESOURCE) {
-            return matches.size() == 1;
-        }
-        return text.contains("OIDC")
-                ? !matcher(pattern.toLowerCase(Locale.ROOT), budget).test(lowerCase)
-                : text.startsWith("kms:") && matches.stream().allMatch(other -> other.text.startsWith("kms:"));
-    }
-
     /** Returns the name in policies, such as {@code s3:GetObject}. */
     @Override
     public String toString() {

@@ -7,8 +7,7 @@ final class ConditionKeys {
     /** The gateway's support for a condition key. */
     enum Support {
         SUPPORTED,
-        /** The gateway sets the key, but release 0.1 does not. */
-        NEW,
+
         /** AWS may set the key, so the gateway cannot know whether a condition with the key would hold. */
         UNSUPPORTED,
         MISSPELLED
@@ -21,6 +20,8 @@ final class ConditionKeys {
             s3:(authType|delimiter|if-match|if-none-match|max-keys|prefix|signatureAge|signatureversion|VersionId)
             s3:(ExistingObjectTag/.+|ObjectCreationOperation|RequestObjectTag(Keys|/.+)|ResourceAccount|x-amz-.+)
             s3:object-lock-(legal-hold|mode|remaining-retention-days|retain-until-date)
+            aws:(TokenIssueTime|ViaAWSService) kms:(CallerAccount|EncryptionContext(Keys|:.+)|ViaService)
+            s3:TlsVersion sts:TransitiveTagKeys
             jwt:(email|preferred_username) (?!aws:|iam:|s3:|sns:|sts:)[^:]+:sub
             """);
 
@@ -28,11 +29,6 @@ final class ConditionKeys {
     private static final Pattern OF_ASSUME_ROLE = anyOf("""
             sts:(ExternalId|RoleSessionName) aws:TagKeys aws:RequestTag/.+ (aws|iam):ResourceTag/.+
             (?!aws:|iam:|s3:|sns:|sts:)[^:]+:.+
-            """);
-
-    private static final Pattern NEW = anyOf("""
-            aws:(TokenIssueTime|ViaAWSService) kms:(CallerAccount|EncryptionContext(Keys|:.+)|ViaService)
-            s3:TlsVersion sts:TransitiveTagKeys
             """);
 
     /** The other global keys and keys of S3 in AWS's reference, and all keys of other services. */
@@ -57,9 +53,7 @@ final class ConditionKeys {
 
     /** Classifies a key of a statement. {@code ofSessions} says that the statement applies only to actions of STS. */
     static Support support(String key, boolean ofSessions) {
-        if (NEW.matcher(key).matches()) {
-            return Support.NEW;
-        }
+
         if (OF_REQUESTS.matcher(key).matches()
                 || ofSessions && OF_ASSUME_ROLE.matcher(key).matches()) {
             return Support.SUPPORTED;

@@ -120,16 +120,6 @@ public final class PolicyDocument {
                         findings);
     }
 
-    /** Returns whether release 0.1 cannot parse the policy, or would evaluate it less strictly. */
-    public boolean needsUpgrade() {
-        return !findings.newSinceFirstRelease().isEmpty();
-    }
-
-    /** Returns the names in the policy because of which it {@link #needsUpgrade}. */
-    public List<String> namesNeedingUpgrade() {
-        return List.copyOf(findings.newSinceFirstRelease());
-    }
-
     /**
      * Returns the actions, resources, principals, condition keys and variables of the policy that the gateway lacks.
      * They grant nothing, and a Deny applies wherever it might on AWS.

@@ -8,16 +8,14 @@ import java.util.Set;
  *
  * @param unsupported the actions, resources, principals and condition keys of AWS that the gateway lacks
  * @param misspelledKeys the condition keys that AWS lacks, too
- * @param newSinceFirstRelease the names that release 0.1 cannot parse, or would evaluate less strictly
  */
-record PolicyFindings(Set<String> unsupported, Set<String> misspelledKeys, Set<String> newSinceFirstRelease) {
+record PolicyFindings(Set<String> unsupported, Set<String> misspelledKeys) {
     PolicyFindings() {
-        this(new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>());
+        this(new LinkedHashSet<>(), new LinkedHashSet<>());
     }
 
     void addUnsupported(String name) {
         unsupported.add(name);
-        newSinceFirstRelease.add(name);
     }
 
     /** Classifies a condition key or a variable, and returns whether the gateway cannot know its value. */
@@ -25,7 +23,7 @@ record PolicyFindings(Set<String> unsupported, Set<String> misspelledKeys, Set<S
         ConditionKeys.Support support = ConditionKeys.support(key, ofSessions);
         switch (support) {
             case SUPPORTED -> {}
-            case NEW -> newSinceFirstRelease.add(key);
+
             case UNSUPPORTED -> addUnsupported(key);
             case MISSPELLED -> misspelledKeys.add(key);
         }

@@ -124,11 +124,9 @@ final class PolicyParser {
     private void requireDistinctSids(List<JsonNode> statements) {
         Set<String> sids = new HashSet<>();
         for (JsonNode statement : statements) {
-            if (statement.has("Sid") && !sids.add(statement.get("Sid").asText())) {
-                if (!statement.get("Sid").asText().isEmpty()) {
-                    throw invalid("Statement IDs (Sid) in a single policy must be unique");
-                }
-                findings.newSinceFirstRelease().add("several empty Sids");
+            String sid = statement.has("Sid") ? statement.get("Sid").asText() : "";
+            if (!sid.isEmpty() && !sids.add(sid)) {
+                throw invalid("Statement IDs (Sid) in a single policy must be unique");
             }
         }
     }
@@ -207,8 +205,6 @@ final class PolicyParser {
                 }
                 if (principal instanceof Principal.Unsupported) {
                     findings.addUnsupported(text);
-                } else if (principal instanceof Principal.FederatedProvider && !text.startsWith("arn:")) {
-                    findings.newSinceFirstRelease().add(text);
                 }
                 principals.add(principal);
             }
@@ -233,8 +229,6 @@ final class PolicyParser {
                     throw invalid("Policy has invalid action: " + pattern);
                 }
                 findings.addUnsupported(pattern);
-            } else if (actions.stream().anyMatch(action -> action.isNewIn(pattern, actions, budget))) {
-                findings.newSinceFirstRelease().add(pattern);
             }
             return actions.stream();
         } catch (EvaluationBudget.ExhaustedException e) {
@@ -302,7 +296,7 @@ final class PolicyParser {
         String whole = text;
         if (kind instanceof PolicyType.OfIdentity
                 && INCOMPLETE_ARN.matcher(text).matches()) {
-            findings.newSinceFirstRelease().add(text);
+
             whole += ":*".repeat(6 - text.split(":", -1).length);
         }
         try {

@@ -60,14 +60,14 @@ record BucketAccess(@Nullable String policy, @Nullable AnonymousAccess anonymous
         GatewayStorageLayer gateway = context.gateway();
         return new PrincipalBinder(gateway.users(), IamEntityRegistry.roles(gateway))
                 .bind(rebound, bucket.tenant())
-                .thenCompose(bindings -> {
+                .thenApply(bindings -> {
                     if (isSame && rebound.stream().noneMatch(name -> isStale(old.only(name), bindings.only(name)))) {
-                        return CompletableFuture.completedFuture(bucket);
+                        return bucket;
                     }
                     report.change(description + (policy != null && wanted.isPublic() ? ", which is public" : ""));
                     boolean bindsOwner = bucket.document(Authorizer.POLICY_BINDS_OWNER) != null;
-                    return context.requireSupported(wanted, report)
-                            .thenApply(supported -> BucketPolicy.with(bucket, text, rules, bindings, bindsOwner));
+                    context.requireSupported(wanted, report);
+                    return BucketPolicy.with(bucket, text, rules, bindings, bindsOwner);
                 });
     }
 

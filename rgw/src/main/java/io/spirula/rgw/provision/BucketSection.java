@@ -121,8 +121,8 @@ final class BucketSection {
             rule.addFirst(wanted);
             XmlElement complete = document.apply(rule);
             report.change("set the default encryption to " + node.toJson());
-            return BucketEncryption.requireUsable(context.gateway(), complete)
-                    .thenApply(unused -> bucket.withDocument(encryption.name(), encryption.text(complete)));
+            BucketEncryption.requireUsable(context.gateway(), complete);
+            return CompletableFuture.completedFuture(bucket.withDocument(encryption.name(), encryption.text(complete)));
         });
     }
 

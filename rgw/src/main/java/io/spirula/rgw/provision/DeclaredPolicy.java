@@ -52,33 +52,31 @@ public record DeclaredPolicy(Origin origin, String name, String document, boolea
     public CompletableFuture<Commit> plan(PlanContext context, PlanReport report) {
         IamEntityRegistry<CustomerPolicy> registry = IamEntityRegistry.policies(context.gateway());
         long nowMs = context.gateway().clock().now().toEpochMilli();
-        return context.requireSupported(PolicyDocument.ofIdentity(document, ""), report)
-                .thenCompose(unused -> registry.findByKey(CustomerPolicy.key("", name)))
-                .thenApply(stored -> {
-                    if (stored == null) {
-                        report.change("create");
-                        return () -> registry.add(new CustomerPolicy(
-                                        context.gateway().uniqueName(),
-                                        "",
-                                        "/",
-                                        name,
-                                        isImported ? IMPORTED : "",
-                                        nowMs,
-                                        "",
-                                        0,
-                                        List.of())
-                                .withVersion(document, nowMs, true));
-                    }
-                    if (!stored.name().equals(name)) {
-                        throw origin.mistake(
-                                "the policy " + stored.name() + " exists, whose name differs only in case");
-                    }
-                    if (!PolicyJson.isSame(stored.document(), document)) {
-                        report.change("set the document");
-                    }
-                    return () -> registry.update(stored.id(), now -> withDocument(now, nowMs))
-                            .thenApply(unused -> true);
-                });
+        context.requireSupported(PolicyDocument.ofIdentity(document, ""), report);
+        return registry.findByKey(CustomerPolicy.key("", name)).thenApply(stored -> {
+            if (stored == null) {
+                report.change("create");
+                return () -> registry.add(new CustomerPolicy(
+                                context.gateway().uniqueName(),
+                                "",
+                                "/",
+                                name,
+                                isImported ? IMPORTED : "",
+                                nowMs,
+                                "",
+                                0,
+                                List.of())
+                        .withVersion(document, nowMs, true));
+            }
+            if (!stored.name().equals(name)) {
+                throw origin.mistake("the policy " + stored.name() + " exists, whose name differs only in case");
+            }
+            if (!PolicyJson.isSame(stored.document(), document)) {
+                report.change("set the document");
+            }
+            return () -> registry.update(stored.id(), now -> withDocument(now, nowMs))
+                    .thenApply(unused -> true);
+        });
     }
 
     private CustomerPolicy withDocument(CustomerPolicy stored, long nowMs) {

@@ -102,7 +102,7 @@ public record DeclaredUser(Origin origin, String id, List<Key> keys, List<Attach
                 report.note("stays suspended");
             }
             return requireFreeNames(context, edited)
-                    .thenCompose(unused -> SessionEpochs.afterEdit(gateway, before, edited))
+                    .thenApply(unused -> new SessionEpochs(gateway).afterEdit(before, edited))
                     .thenCompose(after -> withPolicies(context, after, report))
                     .thenApply(complete -> () -> gateway.users().replace(stored, complete));
         });

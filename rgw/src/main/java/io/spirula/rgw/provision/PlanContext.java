@@ -5,7 +5,6 @@ import io.spirula.rgw.iam.CustomerPolicy;
 import io.spirula.rgw.iam.IamEntityRegistry;
 import io.spirula.rgw.iam.ManagedPolicy;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.policy.PolicyDocument;
 import io.spirula.rgw.storage.GatewayStorageLayer;
@@ -50,14 +49,11 @@ public record PlanContext(
                 });
     }
 
-    /** Checks that all gateways can evaluate a policy, as the operations that store one do. */
-    public CompletableFuture<PolicyDocument> requireSupported(PolicyDocument policy, PlanReport report) {
+    /** Checks the names in a policy, as the operations that store one do. */
+    public void requireSupported(PolicyDocument policy, PlanReport report) {
         if (!policy.unsupportedNames().isEmpty()) {
             report.note("the gateway lacks these names, which grant nothing: " + policy.unsupportedNames());
         }
-        return gateway.keyRing()
-                .store()
-                .read()
-                .thenApply(unused -> RequestContext.requireSupported(gateway, policy, S3Error.MALFORMED_POLICY));
+        policy.requireKnownKeys(S3Error.MALFORMED_POLICY);
     }
 }

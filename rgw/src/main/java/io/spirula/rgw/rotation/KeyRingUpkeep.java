@@ -2,7 +2,6 @@ package io.spirula.rgw.rotation;
 
 import io.spirula.common.env.Reactor;
 import io.spirula.rgw.keyring.KeyPurpose;
-import io.spirula.rgw.keyring.KeyRing;
 import io.spirula.rgw.storage.GatewayStorageLayer;
 import java.time.Duration;
 import java.util.List;
@@ -41,15 +40,15 @@ public final class KeyRingUpkeep {
 
     /** Does one round. Neither a damaged record nor a zone that is away holds up the other task. */
     public CompletableFuture<Void> run() {
-        KeyRing ring = gateway.keyRing();
-        return ring.isFinalized().getAsBoolean()
-                ? ring.store().read().thenCompose(x -> CompletableFuture.allOf(encryptRecords(), replaceMasterKey()))
-                : CompletableFuture.allOf();
+        return gateway.keyRing()
+                .store()
+                .read()
+                .thenCompose(x -> CompletableFuture.allOf(encryptRecords(), replaceMasterKey()));
     }
 
     /** Creates the first keys, or replaces the master key by the ring if all zones are ready for it. */
     public CompletableFuture<Void> replaceMasterKey() {
-        if (!gateway.keyRing().isFinalized().getAsBoolean() || reactor.clock().nanoTime() - nextSearchNanos < 0) {
+        if (reactor.clock().nanoTime() - nextSearchNanos < 0) {
             return CompletableFuture.allOf();
         }
         return zonesIfMaster

@@ -3,6 +3,7 @@ package io.spirula.rgw.rotation;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.spirula.common.daemon.GatedFormat;
 import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.stream.AsyncLoop;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -98,33 +100,37 @@ public record KeyRotation(KeyRing ring, List<KeyZone> zones, Reactor reactor, Co
     }
 
     private CompletableFuture<Void> requireRing() {
-        return replaceMasterKey().thenAccept(waiting -> {
-            if (!waiting.isEmpty()) {
-                throw new StoreException(
-                        "the key ring needs 'radosgw-admin upgrade finalize' in zone " + waiting.getFirst());
-            }
-        });
+        return replaceMasterKey().thenAccept(KeyRotation::requireNone);
+    }
+
+    private static void requireNone(List<String> waiting) {
+        if (!waiting.isEmpty()) {
+            throw new StoreException(
+                    "the key ring needs 'radosgw-admin upgrade finalize' in zone " + waiting.getFirst());
+        }
+    }
+
+    /** Exchanges the keys with all zones, and returns the names of those that cannot use a ring yet. */
+    private CompletableFuture<List<String>> exchangeWithAll() {
+        Map<String, Integer> levels = new TreeMap<>();
+        return AsyncLoop.each(zones, zone -> exchange(zone).thenAccept(state -> levels.put(zone.name(), state.level())))
+                .thenApply(x -> GatedFormat.RELEASE_0_2.waitsFor(levels));
     }
 
     /**
      * Replaces the master key of release 0.1 by the ring, if there is one. Returns the names of the zones that prevent
-     * it, because their upgrade is not finalized.
+     * it, because they run release 0.2 on a store that was never finalized.
      */
     CompletableFuture<List<String>> replaceMasterKey() {
-        if (!ring.isFinalized().getAsBoolean()) {
-            return completedFuture(List.of(zones.getFirst().name()));
-        }
-        List<String> waiting = new ArrayList<>();
+
         return ring.primary(KeyPurpose.TOKENS)
                 .thenCompose(x -> ring.masterKey())
                 .thenCompose(master -> master.keys().isEmpty()
-                        ? CompletableFuture.allOf()
-                        : AsyncLoop.each(
-                                        zones,
-                                        zone -> exchange(zone)
-                                                .thenApply(state -> state.isFinalized() || waiting.add(zone.name())))
-                                .thenCompose(x -> waiting.isEmpty() ? replace(master) : CompletableFuture.allOf()))
-                .thenApply(x -> waiting);
+                        ? completedFuture(List.<String>of())
+                        : exchangeWithAll()
+                                .thenCompose(waiting -> waiting.isEmpty()
+                                        ? replace(master).thenApply(x -> waiting)
+                                        : completedFuture(waiting)));
     }
 
     private CompletableFuture<Void> replace(KeySet master) {
@@ -290,15 +296,8 @@ public record KeyRotation(KeyRing ring, List<KeyZone> zones, Reactor reactor, Co
     private CompletableFuture<KeySet> synchronize() {
         return AsyncLoop.iterate(
                 KeySet.EMPTY,
-                before -> AsyncLoop.each(
-                                zones,
-                                zone -> exchange(zone).thenAccept(state -> {
-                                    if (!state.isFinalized()) {
-                                        throw new StoreException(
-                                                "the key ring needs 'radosgw-admin upgrade finalize' in zone "
-                                                        + zone.name());
-                                    }
-                                }))
+                before -> exchangeWithAll()
+                        .thenAccept(KeyRotation::requireNone)
                         .thenCompose(x -> ring.store().reload())
                         .thenApply(after -> after.equals(before) ? LoopStep.last(after) : LoopStep.next(after)));
     }

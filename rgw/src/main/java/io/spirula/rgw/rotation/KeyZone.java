@@ -1,5 +1,6 @@
 package io.spirula.rgw.rotation;
 
+import io.spirula.common.daemon.GatedFormat;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.rgw.keyring.KeyRing;
@@ -31,11 +32,10 @@ public interface KeyZone {
     /**
      * The state of a zone's ring.
      *
-     * @param isFinalized whether no gateway of release 0.1 can use the zone's store
+     * @param isFinalized false if the zone runs release 0.2 on a store that still has the format of release 0.1
      * @param wrappedBy the name of the zone's wrapping key; empty if it has none
      */
     record RingState(KeySet keys, boolean isFinalized, String wrappedBy) {
-        public static final RingState OF_OLD_RELEASE = new RingState(KeySet.EMPTY, false, "");
 
         public static final Codec<RingState> CODEC = Codec.struct(
                 1,
@@ -44,6 +44,11 @@ public interface KeyZone {
                         .bool(state.isFinalized)
                         .string(state.wrappedBy),
                 in -> new RingState(in.get(KeySet.CODEC), in.bool(), in.string()));
+
+        /** Returns the level of {@link GatedFormat} that the zone is known to read. */
+        int level() {
+            return isFinalized ? GatedFormat.RELEASE_0_2.level() : GatedFormat.NO_LEVEL;
+        }
     }
 
     String name();
@@ -74,10 +79,7 @@ public interface KeyZone {
             return ring.store()
                     .update(keys -> keys.merge(offer.keys)
                             .without(key -> key.state() == RingKey.State.RETIRED && offer.erased.contains(key.id())))
-                    .thenApply(keys -> new RingState(
-                            keys,
-                            ring.isFinalized().getAsBoolean(),
-                            ring.store().wrappedBy()));
+                    .thenApply(keys -> new RingState(keys, true, ring.store().wrappedBy()));
         }
 
         @Override

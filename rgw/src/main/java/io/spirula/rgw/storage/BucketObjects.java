@@ -20,7 +20,6 @@ import io.spirula.rgw.storage.ObjectVersion.DataLayout;
 import io.spirula.rgw.storage.ObjectVersion.DataLocation;
 import io.spirula.rgw.store.ActiveDownloads;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Instant;
 import java.util.List;
@@ -160,9 +159,7 @@ public final class BucketObjects {
         long length = draft.expectedLength();
         return counted(1, length, upload -> {
             BlobWriter writer = writer(key, draft.storageClass(), upload.limit(body), cipher);
-            if (origin == null
-                    && store.driver().repair().isPresent()
-                    && store.driver().format().includes(StoreFormat.V0_2)) {
+            if (origin == null && store.driver().repair().isPresent()) {
                 writer.deferDurability();
             }
             return writer.write(

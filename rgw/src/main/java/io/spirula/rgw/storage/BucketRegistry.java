@@ -14,7 +14,6 @@ import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.Summarized;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
@@ -125,11 +124,11 @@ public final class BucketRegistry {
         });
     }
 
-    /** Creates the index of a new bucket, which in the format 0.2 has nothing to convert. */
+    /** Creates the index of a new bucket, which has nothing to convert. */
     private CompletableFuture<Boolean> createIndex(Bucket bucket) {
-        boolean hasNotes = store.format().includes(StoreFormat.V0_2);
+
         return store.createTable(bucket.table())
-                .thenCompose(unused -> hasNotes
+                .thenCompose(unused -> store.keepsPacks()
                         ? new ConversionProgress(store.table(bucket.table())).save(null, ConversionProgress.DONE)
                         : CompletableFuture.completedFuture(false));
     }

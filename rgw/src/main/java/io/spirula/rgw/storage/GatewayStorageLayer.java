@@ -176,7 +176,6 @@ public final class GatewayStorageLayer {
                 new KeySetStore(
                         root, encryption.wrappingKey(), this::resume, main == null ? null : main.keyRing.store()),
                 routed,
-                store::excludesOldRelease,
                 () -> replication.askMasterForKeys(),
                 clock,
                 random);

@@ -24,25 +24,9 @@ public interface GatewayStore extends AutoCloseable {
     /** Returns a table that exists. Access to a missing table fails with {@link StoreException.TableOrBlobNotFound}. */
     Table table(String name);
 
-    /**
-     * Returns the newest format that this gateway may write. Other gateways may have learned of a newer one already, so
-     * readers must not depend on it. Only the store on a cluster has more than one format.
-     */
-    default StoreFormat format() {
-        return StoreFormat.V0_1;
-    }
-
-    /** Returns whether no gateway of release 0.1 can use this store. Only one on a cluster can be shared with them. */
-    default boolean excludesOldRelease() {
-        return repair().isEmpty() || format().includes(StoreFormat.V0_2);
-    }
-
-    /**
-     * Raises a store on a cluster to the newest format, which older releases cannot use. Running gateways follow within
-     * seconds. Fails while a gateway of an older release runs. Succeeds if the store has that format already.
-     */
-    default CompletableFuture<Void> finalizeUpgrade() {
-        return CompletableFuture.allOf();
+    /** Returns whether small objects move into packs, which saves space only on a cluster. */
+    default boolean keepsPacks() {
+        return false;
     }
 
     /** Returns the second copy of the users, buckets and settings. */

@@ -2,10 +2,7 @@ package io.spirula.rgw.store;
 
 import java.util.concurrent.CompletableFuture;
 
-/**
- * The copy of the users, buckets and settings in a data pool. Each change updates it. A store of the format
- * {@link StoreFormat#V0_1} has no copy, because older gateways would not update it; then the calls do nothing.
- */
+/** The copy of the users, buckets and settings in a data pool. Each change updates it. */
 public interface MetadataCopy {
     /** The copy of a store that keeps none. */
     MetadataCopy NONE = new MetadataCopy() {};

@@ -75,7 +75,7 @@ record ZoneRpc<Q, A>(String name, Codec<Q> request, Codec<A> response) {
     static final ZoneRpc<BucketName, BucketEmptinessResponse> CONTENTS =
             json("contents", BucketName.class, BucketEmptinessResponse.class);
 
-    /** Merges the key rings of two zones. Release 0.1 does not know this call, nor the next one. */
+    /** Merges the key rings of two zones. */
     static final ZoneRpc<KeyZone.Offer, KeyZone.RingState> KEYS =
             new ZoneRpc<>("keys", KeyZone.Offer.CODEC, KeyZone.RingState.CODEC);
 

@@ -17,6 +17,7 @@ import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.User;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.ZoneConfigStore;
@@ -101,18 +102,29 @@ class GatewayMetadataBackupTest {
 
     @Test
     void aMasterKeyThatObjectsMayNeedIsNotReplaced() {
-        s3.slow.excludesOldRelease = false;
-        KeyRing ring = s3.gateway.keyRing();
-        RingKey before = ring.primary(KeyPurpose.SSE).join();
+        join(s3, "east");
+        s3.gateway
+                .root()
+                .commit(new RowCompareAndSet(KeyRing.MASTER_KEY_ROW).put(KeyRing.MASTER_KEY, Bytes.of("ab".repeat(32))))
+                .join();
         GatewayMetadataBackup backup = take();
-        ring.reset().join();
-        ring.primary(KeyPurpose.SSE).join();
-        s3.send("PUT", "/newer");
+        S3Fixture fresh = new S3Fixture();
+        fresh.gateway
+                .root()
+                .commit(new RowCompareAndSet(KeyRing.MASTER_KEY_ROW).put(KeyRing.MASTER_KEY, Bytes.of("cd".repeat(32))))
+                .join();
+        fresh.send("PUT", "/newer");
 
-        assertThatThrownBy(() -> backup.restore(s3.gateway).join()).hasMessageContaining("another key for SSE-S3");
-        s3.send("DELETE", "/newer");
-        backup.restore(s3.gateway).join();
-        assertThat(ring.primary(KeyPurpose.SSE).join()).isEqualTo(before);
+        assertThatThrownBy(() -> backup.restore(fresh.gateway).join()).hasMessageContaining("another key for SSE-S3");
+        fresh.send("DELETE", "/newer");
+        backup.restore(fresh.gateway).join();
+        assertThat(fresh.gateway
+                        .keyRing()
+                        .primary(KeyPurpose.SSE)
+                        .join()
+                        .secret()
+                        .hex())
+                .isEqualTo("ab".repeat(32));
     }
 
     @Test

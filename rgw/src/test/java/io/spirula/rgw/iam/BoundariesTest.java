@@ -147,7 +147,6 @@ class BoundariesTest {
         "s3:prefix, ${aws:other}, 400"
     })
     void aPolicyNamesOnlyKeysThatExist(String key, String value, int status) {
-        s3.gateway.keyRing().exists().join(); // A daemon creates the ring at its start.
         String condition = "[{\"Condition\":{\"StringEquals\":{\"%s\":\"%s\"}},".formatted(key, value);
         String policy = IamFixture.policy("Deny", "s3:*", "*").replace("[{", condition);
         iam.member("root1", "ann");
@@ -170,7 +169,6 @@ class BoundariesTest {
         "aws:ViaAWSService, Bool, true, 200"
     })
     void theKeysOfCommonGuardrailsHaveValues(String key, String operator, String value, int status) {
-        s3.gateway.keyRing().exists().join(); // A daemon creates the ring at its start.
         s3.secure = true;
         s3.send("PUT", "/bucket");
         String more = "[{\"Principal\":\"*\",\"Condition\":{\"%s\":{\"%s\":%s}},".formatted(operator, key, value);

@@ -26,7 +26,6 @@ class CatalogSessionsTest {
     private record Credentials(String accessKey, String... headers) {}
 
     CatalogSessionsTest() {
-        s3.gateway.keyRing().exists().join(); // A daemon creates the ring at its start.
         iam.allow("alice", "roles");
         iam.allow("alice", "user-policy");
         iam.run("alice", "CreateRole", "RoleName", "lake", "AssumeRolePolicyDocument", trust("*"));
@@ -85,10 +84,8 @@ class CatalogSessionsTest {
     }
 
     @Test
-    void aTransitiveKeyNeedsItsTagAndAFinalizedUpgrade() {
+    void aTransitiveKeyNeedsItsTag() {
         assertThat(assume(bob, ROLE + TRANSITIVE).body()).contains("Table belongs to no tag");
-        s3.slow.excludesOldRelease = false;
-        assertThat(assume(bob, ROLE + TAG + TRANSITIVE).status()).isEqualTo(501);
     }
 
     @Test

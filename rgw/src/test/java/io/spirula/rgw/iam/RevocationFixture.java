@@ -90,7 +90,6 @@ final class RevocationFixture implements AutoCloseable {
 
     RevocationFixture() {
         List.of("users", "roles", "user-policy", "oidc-provider").forEach(type -> iam.allow("alice", type));
-        s3.gateway.keyRing().exists().join(); // A daemon creates the ring at its start.
         s3.chooseUploaderOwnership(); // The owner of an object has rights that can be revoked.
         s3.user("carol");
         admin("DELETE", "uid=bob");

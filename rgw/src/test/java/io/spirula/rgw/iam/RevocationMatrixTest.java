@@ -7,7 +7,6 @@ import static io.spirula.rgw.iam.RevocationFixture.TOPICS;
 import static io.spirula.rgw.iam.RevocationFixture.works;
 import static io.spirula.rgw.iam.RevocationFixture.writing;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.aws.AwsCredentials;
 import io.spirula.rgw.admin.AdminParameters;
@@ -656,15 +655,6 @@ class RevocationMatrixTest {
             g.s3.now = g.s3.now.plusSeconds(3600);
             g.events.retry().join();
             assertThat(g.notified).containsExactly("events");
-        }
-    }
-
-    @Test
-    void aDenyThatTheOldReleaseWouldIgnoreWaitsForTheFinalization() {
-        try (RevocationFixture g = new RevocationFixture()) {
-            g.s3.slow.excludesOldRelease = false;
-            assertThatThrownBy(() -> Revocation.OLDER_TOKENS_DENIED.action.accept(g))
-                    .hasMessageContaining("upgrade finalize");
         }
     }
 }

@@ -42,7 +42,6 @@ class SseKmsTest {
     private final IamFixture iam = new IamFixture(s3);
 
     SseKmsTest() {
-        s3.gateway.keyRing().exists().join(); // A daemon creates the ring at its start.
 
         s3.sendAs("root1", "PUT", "/one", "");
         s3.send("PUT", "/bucket");
@@ -306,15 +305,6 @@ class SseKmsTest {
                 .containsEntry(ObjectAttributeNames.ENCRYPTION, algorithm);
     }
 
-    @Test
-    void nothingThatTheOldReleaseCannotReadIsStoredBeforeTheUpgradeIsFinalized() {
-        s3.slow.excludesOldRelease = false;
-        assertThat(List.of(
-                        put("alice", "/bucket/a", "common"), s3.sendAs("alice", "PUT", "/bucket?encryption", rule(""))))
-                .extracting(Answer::status)
-                .containsOnly(501);
-    }
-
     /** The first condition is that of Unity Catalog's session policies. */
     @ParameterizedTest
     @CsvSource({
@@ -329,39 +319,6 @@ class SseKmsTest {
         String condition = "[{\"Condition\":{\"StringLike\":{\"%s\":\"%s\"}},".formatted(name, value);
         grant("kms", policy("Allow", "kms:*", "*").replace("[{", condition));
         assertThat(put(anna, "/one/a", OWN).status()).isEqualTo(status);
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "kms:Decrypt, true",
-        "sts:SetSourceIdentity, true",
-        "s3:PutMetricsConfiguration, true",
-        "*:GenerateData*, true",
-        "*, false"
-    })
-    void policiesThatTheOldReleaseCannotParseWaitForTheFinalization(String action, boolean isRefused) {
-        member();
-        s3.slow.excludesOldRelease = false;
-        String own = policy("Deny", action, "*");
-        String ofResource = own.replace("\"Effect\"", "\"Principal\":\"*\",\"Effect\"");
-        String trust = IamFixture.trust("*").replace("sts:TagSession", action);
-        assertThat(List.of(
-                        iam.send(
-                                "root1", "PutUserPolicy", "UserName", "anna", "PolicyName", "p", "PolicyDocument", own),
-                        iam.send("root1", "CreatePolicy", "PolicyName", "p", "PolicyDocument", own),
-                        iam.send("root1", "CreateRole", "RoleName", "r", "AssumeRolePolicyDocument", trust),
-                        iam.send(
-                                "alice",
-                                "CreateTopic",
-                                "Name",
-                                "t",
-                                "Attributes.entry.1.key",
-                                "Policy",
-                                "Attributes.entry.1.value",
-                                ofResource),
-                        s3.sendAs("alice", "PUT", "/bucket?policy", ofResource)))
-                .extracting(Answer::status)
-                .allMatch(status -> isRefused ? status == 501 : status < 300);
     }
 
     @Test

@@ -377,7 +377,6 @@ class WebIdentityTest {
         "sts:TransitiveTagKeys, team, 200"
     })
     void aTrustPolicySeesTheClaims(String conditionKey, String value, int status) throws ParseException {
-        iam.s3.gateway.keyRing().exists().join(); // A daemon creates the ring at its start.
         register("root1");
         createRole("root1", conditionKey, value);
         claim("""

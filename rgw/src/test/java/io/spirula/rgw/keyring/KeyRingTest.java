@@ -77,6 +77,22 @@ class KeyRingTest {
                 StandardCharsets.ISO_8859_1);
     }
 
+    private void storeMasterKey() {
+        s3.gateway
+                .root()
+                .commit(new RowCompareAndSet(KeyRing.MASTER_KEY_ROW).put(KeyRing.MASTER_KEY, Bytes.of("ab".repeat(32))))
+                .join();
+    }
+
+    /** Stores all records in plain text, as release 0.1 did. */
+    private void decryptRecords() {
+        GatewayMetadataBackup.take(s3.gateway.root())
+                .join()
+                .entries()
+                .forEach(entry -> stored.commit(new RowCompareAndSet(entry.row()).put(entry.cell(), entry.value()))
+                        .join());
+    }
+
     private void eraseOldKeys() {
         s3.now = s3.now.plus(KeyRotation.HOLD).plusSeconds(1);
         rotationOf(open()).retire(ALL).join();
@@ -85,16 +101,15 @@ class KeyRingTest {
 
     @Test
     void withAWrappingKeyTheStoreHasNoSecretAndNoKey() {
-        s3.slow.excludesOldRelease = false;
+        storeMasterKey();
         s3.user("marker");
         s3.gateway.settings().replace("topic", "t", null, "password-of-marker").join();
         new ZoneConfigStore(s3.gateway.root())
                 .put(ZoneConfigStore.SELF, new RealmMembership.ZoneIdentity("z", "k", "key-of-marker"))
                 .join();
+        decryptRecords();
         String master = ring.primary(KeyPurpose.SSE).join().secret().hex();
         assertThat(everythingStored()).contains("secret-of-marker", "password-of-marker", "key-of-marker", master);
-        assertThatThrownBy(open(FIRST).keyRing().unlock()::join).hasMessageContaining("upgrade finalize");
-        s3.slow.excludesOldRelease = true;
 
         GatewayStorageLayer upgraded = open(FIRST);
         upgraded.keyRing().unlock().join();
@@ -139,9 +154,9 @@ class KeyRingTest {
 
     @Test
     void aKeyThatStillWrapsDataIsNeitherRetiredNorErased() {
-        s3.slow.excludesOldRelease = false;
+        storeMasterKey();
         s3.sendAs("alice", "PUT", "/bucket/key", "data", SSE);
-        s3.slow.excludesOldRelease = true;
+
         BucketObjects objects = s3.gateway.objects(
                 requireNonNull(s3.gateway.buckets().find("", "bucket").join()));
         ObjectVersion old = requireNonNull(objects.find(Bytes.of("key"), null).join());
@@ -273,9 +288,7 @@ class KeyRingTest {
     void aDamagedRecordDoesNotKeepTheMasterKeyInUse() {
         damageBob();
 
-        s3.slow.excludesOldRelease = false;
-        ring.primary(KeyPurpose.SSE).join();
-        s3.slow.excludesOldRelease = true;
+        storeMasterKey();
 
         var upkeep =
                 new KeyRingUpkeep(s3.gateway, s3.reactor, () -> CompletableFuture.completedFuture(rotation.zones()));

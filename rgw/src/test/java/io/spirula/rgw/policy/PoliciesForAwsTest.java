@@ -58,7 +58,6 @@ class PoliciesForAwsTest {
         String mixed = statement.formatted("Action", "[" + alone + ", 's3:GetObject']");
         assertThat(applies(mixed, "s3:GetObject", OBJECT)).containsOnly(true);
         assertThat(identityPolicy("Allow", mixed).unsupportedNames()).containsExactly(action);
-        assertThat(identityPolicy("Allow", mixed).needsUpgrade()).isTrue();
     }
 
     @ParameterizedTest
@@ -84,7 +83,6 @@ class PoliciesForAwsTest {
         String statement = "'Action': 'iam:CreateOpenIDConnectProvider', 'Resource': '*'";
         assertThat(applies(statement, "iam:CreateOIDCProvider", "arn:aws:iam:::oidc-provider/x"))
                 .containsOnly(true);
-        assertThat(identityPolicy("Deny", statement).needsUpgrade()).isTrue();
     }
 
     @Test
@@ -118,8 +116,6 @@ class PoliciesForAwsTest {
                 .containsExactly(allows, denies);
         assertThat(applies(statement.formatted("NotResource"), "s3:GetObject", arn))
                 .containsExactly(!denies, !allows);
-        assertThat(identityPolicy("Deny", statement.formatted("Resource")).needsUpgrade())
-                .isTrue();
     }
 
     @ParameterizedTest
@@ -144,7 +140,6 @@ class PoliciesForAwsTest {
     void anUncertainConditionHoldsOnlyForADeny(String condition, boolean allows, boolean denies) {
         String statement = "'Action': 's3:*', 'Resource': '*', 'Condition': {%s}".formatted(condition);
         assertThat(applies(statement, "s3:GetObject", OBJECT)).containsExactly(allows, denies);
-        assertThat(identityPolicy("Deny", statement).needsUpgrade()).isTrue();
     }
 
     @Test
@@ -183,8 +178,8 @@ class PoliciesForAwsTest {
     void severalStatementsMayHaveAnEmptySid() {
         String statement = "{'Sid': '', 'Effect': 'Allow', 'Action': 's3:*', 'Resource': '*'}";
         assertThat(PolicyDocument.ofIdentity(document("[" + statement + "," + statement + "]"), "")
-                        .needsUpgrade())
-                .isTrue();
+                        .unsupportedNames())
+                .isEmpty();
     }
 
     @Test
@@ -192,7 +187,7 @@ class PoliciesForAwsTest {
         PolicyDocument policy = identityPolicy("Deny", """
                 'Action': ['*', 'iam:*', 'iam:Get*'], 'Resource': ['*', 'arn:*:s3:::b/${aws:username}/${id.example:sub}'],
                 'Condition': {'Bool': {'aws:SecureTransport': 'false'}}""");
-        assertThat(policy.needsUpgrade()).isFalse();
+
         assertThat(policy.unsupportedNames()).isEmpty();
     }
 }

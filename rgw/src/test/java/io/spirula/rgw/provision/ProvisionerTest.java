@@ -471,16 +471,6 @@ class ProvisionerTest {
     }
 
     @Test
-    void aSuspensionStoresNoSessionEpochBeforeTheUpgradeIsFinalized() {
-        s3.slow.excludesOldRelease = false;
-
-        apply("users:\n  reader:\n    suspended: true\n");
-
-        assertThat(user("reader").suspended()).isTrue();
-        assertThat(user("reader").settings()).doesNotContainKey(UserSettingNames.SESSION_EPOCH);
-    }
-
-    @Test
     void aPolicyCanChangeMoreOftenThanItHasVersions() {
         apply(FILE);
         put("/photos/7", "");

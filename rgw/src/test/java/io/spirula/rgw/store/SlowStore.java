@@ -16,8 +16,6 @@ import java.util.function.Supplier;
 
 /** A store in memory whose calls wait while a test holds them. */
 public final class SlowStore implements GatewayStore {
-    /** False if gateways of release 0.1 may share the store. */
-    public boolean excludesOldRelease = true;
 
     private final GatewayStore store;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
@@ -222,10 +220,5 @@ public final class SlowStore implements GatewayStore {
     @Override
     public void close() {
         store.close();
-    }
-
-    @Override
-    public boolean excludesOldRelease() {
-        return excludesOldRelease;
     }
 }

@@ -1,6 +1,5 @@
 package io.spirula.tools.deploy;
 
-import io.spirula.rgw.store.StoreFormat;
 import java.lang.module.ModuleDescriptor.Version;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +45,7 @@ record DebianPackage(
                 VersionRules.parse(words[1], file.toString()),
                 VersionRules.parse(words[2], file.toString()),
                 Stream.of(words).skip(3).map(Integer::valueOf).toList(),
-                VersionRules.parse(parts[1].isEmpty() ? StoreFormat.V0_1.release() : parts[1], file.toString()),
+                VersionRules.parse(parts[1].isEmpty() ? "0.1" : parts[1], file.toString()),
                 parts[2],
                 file.toFile().length() / 1024 + Long.parseLong(parts[3]));
     }

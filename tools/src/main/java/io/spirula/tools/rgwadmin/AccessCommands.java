@@ -54,22 +54,13 @@ final class AccessCommands {
         session.out().println("ended the sessions of " + role.arn());
     }
 
-    /** Fails unless all gateways know MinIO's access rules. */
-    static void requireMinioRules(AdminInvocation session) {
-        if (!Futures.await(AccessRules.isMinioSupported(session.gateway()))) {
-            throw CommandFailed.invalid("ERROR: " + AccessRules.UPGRADE_ADVICE);
-        }
-    }
-
     private static void accessRules(AdminInvocation session) {
         if (session.has("rules")) {
             AccessRules wanted = Stream.of(AccessRules.values())
                     .filter(rules -> rules.toString().equals(session.text("rules")))
                     .findAny()
                     .orElseThrow(() -> CommandFailed.invalid("ERROR: --rules is s3 or minio"));
-            if (wanted == AccessRules.MINIO) {
-                requireMinioRules(session);
-            }
+
             Bucket bucket = session.bucket();
             session.await(
                     "ERROR: ",
@@ -106,11 +97,7 @@ final class AccessCommands {
     private static void setOwnership(AdminInvocation session) {
         DefaultOwnership wanted = DefaultOwnership.named(session.required("object-owner"))
                 .orElseThrow(() -> CommandFailed.invalid("ERROR: --object-owner is bucket-owner or uploader"));
-        // A gateway of 0.1.0 would go on treating the uploader as the owner.
-        if (wanted == DefaultOwnership.BUCKET_OWNER
-                && !Futures.await(session.gateway().keyRing().excludesOldRelease())) {
-            throw CommandFailed.invalid("ERROR: bucket-owner needs 'radosgw-admin upgrade finalize' in all zones");
-        }
+
         if (session.has("bucket")) {
             Bucket bucket = session.bucket();
             session.await("ERROR: ", () -> session.gateway().buckets().update(bucket, wanted::chosenFor));

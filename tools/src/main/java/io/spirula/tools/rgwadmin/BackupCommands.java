@@ -46,7 +46,7 @@ final class BackupCommands {
         String id = session.parameters().user();
         GatewayMetadataBackup backup =
                 Futures.await(read(session).decrypted(session.gateway().keyRing()));
-        User user = Futures.await(SessionEpochs.of(session.gateway()))
+        User user = new SessionEpochs(session.gateway())
                 .renewed(CommandFailed.found(backup.user(id), "ERROR: the backup has no user " + id));
         if (!Futures.await(session.gateway().users().replace(null, user))) {
             throw new CommandFailed(

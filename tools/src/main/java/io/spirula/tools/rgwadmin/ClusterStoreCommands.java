@@ -5,8 +5,8 @@ import io.spirula.common.env.Futures;
 import io.spirula.common.kms.WrappingKey;
 import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.GatewayMetadataBackup;
-import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.copy.RadosMetadataCopy;
+import io.spirula.rgw.store.format.FormatRecord;
 import io.spirula.rgw.store.rados.RadosStore;
 import io.spirula.tools.CommandFailed;
 import io.spirula.tools.rgwadmin.AdminAction.OnCluster;
@@ -22,12 +22,10 @@ record ClusterStoreCommands(
         AdminParameters parameters,
         PrintStream out) {
     static void addTo(AdminCommands commands) {
-        commands.add("upgrade status", "Show the store's format, and whether an upgrade awaits its finalization.")
+        commands.add("upgrade status", "Show the store's format.")
                 .printsText()
                 .runs(new OnCluster(ClusterStoreCommands::showFormat));
-        commands.add(
-                        "upgrade finalize",
-                        "Switch to this release's format. Older releases cannot use the store afterwards.")
+        commands.add("upgrade finalize", "Raise the store's format now, as the start of a gateway would.")
                 .runs(new OnCluster(ClusterStoreCommands::finalizeUpgrade));
         commands.add("metadata recover", "Rebuild lost users, buckets and settings from their copy in the data pool.")
                 .takes("--infile --yes-i-really-mean-it")
@@ -38,23 +36,21 @@ record ClusterStoreCommands(
                 .runs(new OnCluster(ClusterStoreCommands::discardCopy));
     }
 
-    /** Prints the format. The program {@code spirula} parses the first two words. */
+    /** Prints the format. The program {@code spirula} of release 0.2 parses the first three words. */
     private void showFormat() {
         if (store.wasEmpty()) {
             out.println("no gateway has used this cluster");
-        } else if (store.format() == StoreFormat.newest()) {
-            out.println("format " + store.format().release() + " (finalized)");
+        } else if (store.isUpgradePending()) {
+            out.println("format " + FormatRecord.FIRST + " (pending: the start of a gateway raises it to "
+                    + FormatRecord.CURRENT + ")");
         } else {
-            out.println(
-                    "format " + store.format().release() + " (pending: 'radosgw-admin upgrade finalize' raises it to "
-                            + StoreFormat.newest().release() + ")");
+            out.println("format " + FormatRecord.CURRENT + " (finalized)");
         }
     }
 
     private void finalizeUpgrade() {
-        if (!store.wasEmpty()) {
-            Futures.await(store.finalizeUpgrade());
-            openGateway.run(); // This makes the first copy of the metadata.
+        if (store.isUpgradePending()) {
+            openGateway.run();
         }
         showFormat();
     }

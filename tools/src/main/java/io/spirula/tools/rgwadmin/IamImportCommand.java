@@ -31,7 +31,7 @@ final class IamImportCommand {
     static void run(AdminInvocation session) {
         String file = session.required("infile");
         IamExport export = IamExport.read(Path.of(file));
-        AccessCommands.requireMinioRules(session);
+
         ImportTarget target = Futures.await(ImportTarget.read(session.gateway()));
         User root = target.users().get(User.FIRST);
         if (root == null || !root.settings().containsKey(UserSettingNames.LISTS_ALL_BUCKETS)) {

@@ -81,9 +81,7 @@ final class ReplicationTargetCommands {
         if (known.size() >= ReplicationTarget.MAX_COUNT) {
             throw CommandFailed.invalid("ERROR: there are " + known.size() + " targets already");
         }
-        if (!session.gateway().store().excludesOldRelease()) {
-            throw CommandFailed.invalid("ERROR: replication needs the upgrade of the gateways to be finalized");
-        }
+
         store(session, null);
     }
 

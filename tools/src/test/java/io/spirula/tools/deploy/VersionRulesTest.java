@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.it.support.Prerequisites;
 import io.spirula.it.support.Tier;
-import io.spirula.rgw.store.StoreFormat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -183,7 +182,7 @@ class VersionRulesTest {
 
         assertThat(release.upgradesFrom()).hasToString("5");
         assertThat(release.formats()).containsExactly(9);
-        assertThat(release.gatewayFormat()).hasToString(StoreFormat.newest().release());
+        assertThat(release.gatewayFormat()).hasToString("0.2");
         assertThat(installed.is(release)).isTrue();
         assertThat(installed.downgradesTo()).hasToString("6");
     }

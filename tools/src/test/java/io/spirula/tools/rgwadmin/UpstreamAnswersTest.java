@@ -10,13 +10,11 @@ import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.stream.ByteSource;
 import io.spirula.it.support.Tier;
 import io.spirula.rgw.crypt.EncryptionSettings;
-import io.spirula.rgw.keyring.KeyRing;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.NewObjectMetadata;
 import io.spirula.rgw.storage.Versioning;
 import io.spirula.rgw.store.MemoryStore;
-import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.SyncLimits;
@@ -584,26 +582,5 @@ class UpstreamAnswersTest {
         assertThat(run("ownership set --object-owner=uploader")).contains("\"uploader\"");
         assertThat(run("ownership set --object-owner=nobody")).endsWith("= 22\n");
         assertThat(run("ownership set --object-owner=bucket-owner")).contains("\"bucket-owner\"");
-    }
-
-    @Test
-    void commandsThatTheOldReleaseWouldIgnoreWaitUntilTheRingReplacesItsMasterKey() throws IOException {
-        gateway.root()
-                .commit(new RowCompareAndSet(KeyRing.MASTER_KEY_ROW)
-                        .replace(KeyRing.MASTER_KEY, null, Bytes.of("ab".repeat(32))))
-                .join();
-        run("user create --uid=s --display-name=S");
-        for (String command : List.of(
-                "user revoke-sessions --uid=s",
-                "role revoke-sessions --role-name=reader",
-                "ownership set --object-owner=bucket-owner",
-                "ownership set --object-owner=bucket-owner --bucket=photos")) {
-            assertThat(run(command))
-                    .contains("needs 'radosgw-admin upgrade finalize' in all zones")
-                    .endsWith(command.startsWith("ownership") ? "= 22\n" : "= 1\n")
-                    .hasLineCount(2);
-        }
-        assertThat(run("ownership get")).contains("\"chosen\":false");
-        assertThat(run("ownership set --object-owner=uploader")).contains("\"chosen\":true");
     }
 }

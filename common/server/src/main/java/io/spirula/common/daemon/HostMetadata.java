@@ -19,6 +19,7 @@ public final class HostMetadata {
 
     public static SortedMap<String, String> collect() {
         SortedMap<String, String> facts = collect(Path.of("/"));
+        facts.put(GatedFormat.METADATA_KEY, Integer.toString(GatedFormat.newestLevel()));
         String version = System.getProperty(ReportedCephVersion.SPIRULA_VERSION_PROPERTY);
         if (version != null) {
             facts.put(ReportedCephVersion.SPIRULA_VERSION_KEY, version);

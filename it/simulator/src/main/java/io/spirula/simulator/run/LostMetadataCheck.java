@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.store.ScanPosition;
-import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.copy.RadosMetadataCopy;
@@ -21,10 +20,10 @@ final class LostMetadataCheck {
     private LostMetadataCheck() {}
 
     static CompletableFuture<Void> run(GatewayStorageLayer gateway) {
-        if (!gateway.store().format().includes(StoreFormat.V0_2)) {
+        if (!(gateway.store().metadataCopy() instanceof RadosMetadataCopy copy)) {
             return CompletableFuture.allOf();
         }
-        RadosMetadataCopy copy = (RadosMetadataCopy) gateway.store().metadataCopy();
+
         return gateway.moveMetadataCopy()
                 .thenCompose(_ -> entries(gateway))
                 .thenCompose(before -> gateway.store()

@@ -9,7 +9,6 @@ import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.StoreRepair;
 import io.spirula.rgw.store.Summarized;
 import io.spirula.rgw.store.Table;
@@ -169,13 +168,8 @@ record FaultInjectingZoneStore(GatewayStore store, SimZone zone, SimHost host, R
     }
 
     @Override
-    public StoreFormat format() {
-        return store.format();
-    }
-
-    @Override
-    public boolean excludesOldRelease() {
-        return zone.isFinalized && store.excludesOldRelease();
+    public boolean keepsPacks() {
+        return store.keepsPacks();
     }
 
     @Override

@@ -67,9 +67,6 @@ final class SimZone {
     SyncLimits limits = SyncLimits.DEFAULT;
     WrappingKey wrappingKey = WrappingKey.NONE;
 
-    /** False if gateways of release 0.1 may share the store. */
-    boolean isFinalized = true;
-
     /** Gets each change when the store has answered it, before the gateway learns of that. */
     Consumer<RowCompareAndSet> afterCommit = _ -> {};
 

@@ -27,6 +27,8 @@ import java.util.stream.Stream;
 abstract class GatewayStoreScenario {
     static final String CONTROL = "default.rgw.control";
     static final Bytes NOTICES = Bytes.of("notices");
+    static final Map<Bytes, Bytes> OLD_SHARD = Map.of(Bytes.of("\0s"), Bytes.ofHex("01000000"));
+
     private static final Duration PATIENCE = Duration.ofMinutes(10);
 
     final Simulation simulation = new Simulation(1);
@@ -82,6 +84,11 @@ abstract class GatewayStoreScenario {
 
     final List<String> names(AsyncIoCtx pool) {
         return get(GatewayWorkload.names(pool, ObjectCursor.START, new ArrayList<>()));
+    }
+
+    /** Creates an empty table as release 0.1 does, without a mark. */
+    final void createOldTable(String pool, String table) {
+        get(pool(pool).setOmap(Bytes.of("table." + table), OLD_SHARD));
     }
 
     /** Replaces some of the gateway's pools with empty ones. */

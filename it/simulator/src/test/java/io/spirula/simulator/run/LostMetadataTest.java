@@ -13,17 +13,14 @@ import io.spirula.rgw.keyring.KeyPurpose;
 import io.spirula.rgw.storage.User;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.copy.CopyPools;
 import io.spirula.rgw.store.copy.RadosMetadataCopy;
 import io.spirula.rgw.store.rados.GatewayPools;
-import io.spirula.rgw.store.rados.RadosStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -304,18 +301,14 @@ class LostMetadataTest extends GatewayStoreScenario {
     }
 
     @Test
-    void anUpgradedStoreCopiesLateChangesAndRefusesTheEmptyTableOfAnOldGateway() {
-        get(RadosStore.create(operator, StoreFormat.V0_1));
-        Gateway late = withUsers(2);
-        assertThat(names(copyIn(GatewayPools.DATA))).isEmpty();
-        get(new StoreUser().store.finalizeUpgrade());
-        Gateway gateway = new Gateway();
-        assertThat(late.store.format()).isEqualTo(StoreFormat.V0_1);
-        remove(late, "u0");
+    void anUpgradedStoreIsCopiedAndRefusesTheEmptyTableOfAnOldGateway() {
+        createOldTable(GatewayPools.META, "root");
+        Gateway gateway = withUsers(2);
+        remove(gateway, "u0");
         List<Table.Entry> before = entries(gateway);
 
         loseTable();
-        get(pool(GatewayPools.META).setOmap(Bytes.of("table.root"), Map.of(Bytes.of("\0s"), Bytes.ofHex("01000000"))));
+        createOldTable(GatewayPools.META, "root");
         assertThatThrownBy(Gateway::new).hasMessageContaining(RECOVER);
         assertThatThrownBy(() -> get(gateway.layer.keyRing().primary(KeyPurpose.SSE)))
                 .hasMessageContaining(RECOVER);

@@ -10,6 +10,7 @@ import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.ByteAccumulator;
 import io.spirula.common.stream.ByteSource;
 import io.spirula.it.support.Tier;
+import io.spirula.rgw.admin.GatewayMetadataBackup;
 import io.spirula.rgw.backtrace.Backtrace;
 import io.spirula.rgw.backtrace.BacktraceStore;
 import io.spirula.rgw.backtrace.BlobAddress;
@@ -19,7 +20,10 @@ import io.spirula.rgw.keyring.KeyPurpose;
 import io.spirula.rgw.keyring.KeyRing;
 import io.spirula.rgw.keyring.KeySet;
 import io.spirula.rgw.keyring.RingKey;
+import io.spirula.rgw.rotation.KeyRingUpkeep;
 import io.spirula.rgw.rotation.KeyRotation;
+import io.spirula.rgw.rotation.KeyUseScan;
+import io.spirula.rgw.rotation.KeyZone;
 import io.spirula.rgw.storage.BucketObjects;
 import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.NewObjectMetadata;
@@ -27,9 +31,10 @@ import io.spirula.rgw.storage.ObjectAttributeNames;
 import io.spirula.rgw.storage.ObjectListing;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.User;
-import io.spirula.rgw.storage.UserRegistry;
 import io.spirula.rgw.storage.WrappedDataKey;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreRepair;
+import io.spirula.rgw.store.Table;
 import io.spirula.rgw.zone.ZoneConfigStore;
 import io.spirula.simulator.Simulation;
 import java.time.Duration;
@@ -62,12 +67,15 @@ class KeyRotationTest {
         boolean isLoaded;
         int written;
 
-        /** Starts with objects under the master key of release 0.1, in zones that are not finalized. */
+        /** Starts with objects under the master key of release 0.1, and with its records in plain text. */
         Realm(long seed, boolean onClusters) {
             realm = new SimRealm(new Simulation(seed), 2, 2, onClusters);
             a = realm.zones.getFirst();
             b = realm.zones.getLast();
-            realm.zones.forEach(zone -> zone.isFinalized = false);
+            realm.await(a.gateway()
+                    .root()
+                    .commit(new RowCompareAndSet(KeyRing.MASTER_KEY_ROW)
+                            .put(KeyRing.MASTER_KEY, Bytes.of("ab".repeat(DataKey.BYTES)))));
             realm.await(MultisiteWorkload.create(a.gateway(), BUCKET));
             realm.found();
             realm.untilCaughtUp();
@@ -83,11 +91,20 @@ class KeyRotationTest {
                                     .uploads()
                                     .start(Bytes.of("open"), draft, "anna"))));
             realm.untilCaughtUp();
+            for (SimZone zone : realm.zones) {
+                Table stored = zone.gateway().store().table(GatewayStorageLayer.ROOT);
+                var plain = new ArrayList<>(
+                        realm.await(GatewayMetadataBackup.take(zone.gateway().root()))
+                                .entries());
+                plain.removeAll(realm.await(GatewayMetadataBackup.take(stored)).entries());
+                plain.forEach(entry ->
+                        realm.await(stored.commit(new RowCompareAndSet(entry.row()).put(entry.cell(), entry.value()))));
+            }
         }
 
-        Realm finalized() {
+        Realm withWrappingKeys() {
             for (SimZone zone : realm.zones) {
-                zone.isFinalized = true;
+
                 zone.wrappingKey = WrappingKey.ofBytes(Bytes.of(zone.name.repeat(DataKey.BYTES)));
                 zone.pageEntries = 3;
             }
@@ -236,7 +253,7 @@ class KeyRotationTest {
     void everyObjectStaysReadableIfZonesAreKilledAfterAnyStep(String victims) {
         int step = 0;
         for (boolean isKilled = true; isKilled; ) {
-            Realm two = new Realm(++step, false).finalized();
+            Realm two = new Realm(++step, false).withWrappingKeys();
             isKilled = two.killAt(
                     step,
                     two.realm.zones.stream()
@@ -249,7 +266,7 @@ class KeyRotationTest {
 
     @Test
     void onClustersNoBlobIsWrittenAgainAndNoBacktraceKeepsAnErasedKey() {
-        Realm two = new Realm(1, true).finalized();
+        Realm two = new Realm(1, true).withWrappingKeys();
         Set<String> blobs = Set.copyOf(two.a.blobs);
         BucketObjects objects = two.a.objects(BUCKET);
         ObjectVersion large = requireNonNull(two.realm.await(objects.find(Bytes.of("old1"), null)));
@@ -273,29 +290,53 @@ class KeyRotationTest {
         assertThat(two.readAll(two.a)).isEqualTo(two.acknowledged);
     }
 
+    /** Answers as a zone of release 0.2 whose store was never finalized. */
+    private record NeverFinalized(KeyZone zone) implements KeyZone {
+        @Override
+        public String name() {
+            return zone.name();
+        }
+
+        @Override
+        public CompletableFuture<RingState> exchange(Offer offer) {
+            return zone.exchange(offer).thenApply(state -> new RingState(state.keys(), false, ""));
+        }
+
+        @Override
+        public CompletableFuture<KeyUseScan.Progress> scan(KeyUseScan.Progress from) {
+            return zone.scan(from);
+        }
+    }
+
     @Test
     void theMasterKeyStaysInUseUntilAllZonesAreFinalized() {
         Realm two = new Realm(1, false);
-        two.a.isFinalized = true;
-        two.realm.await(two.a.site().keyUpkeep().run());
-        assertThatThrownBy(() -> two.realm.await(two.keys(two.a).rotate(ALL, false)))
+        KeyRotation keys = two.keys(two.a);
+        List<KeyZone> zones =
+                List.of(keys.zones().getFirst(), new NeverFinalized(keys.zones().getLast()));
+        two.realm.await(
+                new KeyRingUpkeep(two.a.gateway(), keys.reactor(), () -> CompletableFuture.completedFuture(zones))
+                        .run());
+        KeyRotation early = new KeyRotation(keys.ring(), zones, keys.reactor(), keys.out());
+        assertThatThrownBy(() -> two.realm.await(early.rotate(ALL, false)))
                 .hasMessageContaining("'radosgw-admin upgrade finalize' in zone b");
-        assertThat(two.realm.await(two.a.gateway().keyRing().exists())).isFalse();
+        assertThat(two.ring(two.a).of(KeyPurpose.SSE)).isEmpty();
         two.realm.await(two.a.gateway().users().replace(null, new User("new", "New")));
+        two.realm.await(two.put(two.a.gateway(), "new"));
         two.realm.untilCaughtUp();
-        var asOldRelease = new UserRegistry(two.b.gateway().store().table(GatewayStorageLayer.ROOT));
-        assertThat(two.realm.await(asOldRelease.find("new"))).isNotNull();
+        assertThat(two.realm.await(two.b.gateway().users().find("new"))).isNotNull();
+        assertThat(two.realm.await(two.b.gateway().keyRing().masterKey()).keys())
+                .isNotEmpty();
 
-        two.b.isFinalized = true;
         two.realm.await(two.a.site().keyUpkeep().run());
 
-        assertThat(two.realm.await(two.b.gateway().keyRing().exists())).isTrue();
+        assertThat(two.ring(two.b).primary(KeyPurpose.SSE)).isPresent();
         assertThat(two.readAll(two.b)).isEqualTo(two.acknowledged);
     }
 
     @Test
     void aZoneThatIsAwayHoldsUpEverythingExceptTheEndOfSessions() {
-        Realm two = new Realm(1, false).finalized();
+        Realm two = new Realm(1, false).withWrappingKeys();
         two.realm.await(two.keys(two.a).rewrap(ALL));
         KeySet before = two.ring(two.a);
         two.cut(true);
@@ -312,7 +353,7 @@ class KeyRotationTest {
 
     @Test
     void aMasterThatHasLostItsKeysGetsThemBackAndTakesNoneAway() {
-        Realm two = new Realm(1, false).finalized();
+        Realm two = new Realm(1, false).withWrappingKeys();
         two.realm.await(two.rotateAndErase(two.a));
         two.realm.await(two.a.gateway().keyRing().reset());
         two.realm.simulation.runFor(Duration.ofMinutes(2));

@@ -70,9 +70,8 @@ public final class ManagedPolicyActions {
 
     private static String document(IamRequest request) {
         String text = request.required("PolicyDocument");
-        return request.call()
-                .requireSupported(
-                        CustomerPolicy.parse(text, request.caller().policyTenant()), S3Error.MALFORMED_POLICY_DOCUMENT)
+        return CustomerPolicy.parse(text, request.caller().policyTenant())
+                .requireKnownKeys(S3Error.MALFORMED_POLICY_DOCUMENT)
                 .text();
     }
 

@@ -98,15 +98,11 @@ record PolicyActions(String kind, Function<IamRequest, CompletableFuture<Editabl
         return finder.apply(request)
                 .thenCompose(holder -> {
                     if (kind.equals("Role")) {
-                        request.call()
-                                .requireSupported(
-                                        PolicyDocument.ofRolePermissions(document, holder.tenant),
-                                        S3Error.MALFORMED_POLICY_DOCUMENT);
+                        PolicyDocument.ofRolePermissions(document, holder.tenant)
+                                .requireKnownKeys(S3Error.MALFORMED_POLICY_DOCUMENT);
                     } else {
-                        request.call()
-                                .requireSupported(
-                                        PolicyDocument.ofIdentity(document, holder.tenant),
-                                        S3Error.MALFORMED_POLICY_DOCUMENT);
+                        PolicyDocument.ofIdentity(document, holder.tenant)
+                                .requireKnownKeys(S3Error.MALFORMED_POLICY_DOCUMENT);
                     }
                     return holder.update.apply(policies -> policies.with(name, document));
                 })

@@ -98,19 +98,13 @@ final class RoleActions {
     }
 
     private static CompletableFuture<PrincipalBindings> bind(IamRequest request, PolicyDocument trust) {
-        // A gateway of 0.1.0 could not delete a role with bindings. The ring exists only when there is no such gateway.
-        return request.gateway()
-                .keyRing()
-                .exists()
-                .thenCompose(isUpgraded -> request.call().bind(isUpgraded ? trust.principalNames() : List.of()));
+        return request.call().bind(trust.principalNames());
     }
 
     private static PolicyDocument trustPolicy(IamRequest request, String parameter) {
         S3Error.LIMIT_EXCEEDED.throwIf(
                 request.required(parameter).length() > MAX_TRUST_POLICY, "The trust policy is too long.");
-        return request.call()
-                .requireSupported(
-                        PolicyDocument.ofRole(request.required(parameter)), S3Error.MALFORMED_POLICY_DOCUMENT);
+        return PolicyDocument.ofRole(request.required(parameter)).requireKnownKeys(S3Error.MALFORMED_POLICY_DOCUMENT);
     }
 
     static String description(IamRequest request, String otherwise) {

@@ -149,9 +149,7 @@ final class StsActions {
 
     static CompletableFuture<StsSession.AssumedRole> assumed(
             IamRequest request, Role role, String session, SessionTags tags) {
-        S3Error.NOT_IMPLEMENTED.throwUnless( // A gateway of release 0.1 would drop them from the next session.
-                tags.transitive().isEmpty() || request.gateway().keyRing().isKnownToExist(),
-                "Transitive tags need 'radosgw-admin upgrade finalize' in all zones.");
+
         return policies(request, role.owner(), role.account() == null ? role.tenant() : null)
                 .thenApply(policies ->
                         new StsSession.AssumedRole(role.id(), session, policies, tags.values(), tags.transitive()));
@@ -173,8 +171,7 @@ final class StsActions {
         String document = request.find("Policy");
         if (document != null) {
             S3Error.PACKED_POLICY_TOO_LARGE.throwIf(document.length() > MAX_POLICY);
-            request.call()
-                    .requireSupported(PolicyDocument.ofIdentity(document, tenant), S3Error.MALFORMED_POLICY_DOCUMENT);
+            PolicyDocument.ofIdentity(document, tenant).requireKnownKeys(S3Error.MALFORMED_POLICY_DOCUMENT);
             policies.add(document);
         }
         return AsyncLoop.each(

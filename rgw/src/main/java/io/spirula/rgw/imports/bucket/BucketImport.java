@@ -154,11 +154,7 @@ final class BucketImport {
         if (context.await(() -> memory.find(ConfigurationImport.KIND, ACCESS_RULES)) != null) {
             return;
         }
-        String consequence = "ACLs and the policy apply as on Amazon S3, because ";
-        if (!context.await(() -> AccessRules.isMinioSupported(gateway))) {
-            report.warning(ACCESS_RULES, consequence + AccessRules.UPGRADE_ADVICE);
-            return;
-        }
+
         Bucket now = context.await(() -> gateway.buckets()
                 .update(
                         found,
@@ -167,7 +163,10 @@ final class BucketImport {
         if (AccessRules.of(now) == AccessRules.MINIO) {
             context.await(() -> memory.replace(ConfigurationImport.KIND, ACCESS_RULES, null, "set"));
         } else {
-            report.warning(ACCESS_RULES, consequence + "the bucket has a policy here; see 'bucket access-rules'");
+            report.warning(
+                    ACCESS_RULES,
+                    "ACLs and the policy apply as on Amazon S3, because the bucket has a policy here;"
+                            + " see 'bucket access-rules'");
         }
     }
 

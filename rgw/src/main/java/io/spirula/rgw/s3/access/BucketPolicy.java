@@ -44,8 +44,8 @@ public final class BucketPolicy {
         boolean bindsOwner = "true".equalsIgnoreCase(call.headers().get("x-amz-confirm-remove-self-bucket-access"));
         return call.document().thenCompose(body -> {
             requireSize(body);
-            PolicyDocument policy = call.requireSupported(
-                    check.apply(meaning(body.utf8(), rules, call.bucket())), S3Error.MALFORMED_POLICY);
+            PolicyDocument policy =
+                    check.apply(meaning(body.utf8(), rules, call.bucket())).requireKnownKeys(S3Error.MALFORMED_POLICY);
             return call.bind(policy.principalNames())
                     .thenCompose(bindings ->
                             call.updateBucket(204, bucket -> with(bucket, body.utf8(), rules, bindings, bindsOwner)));

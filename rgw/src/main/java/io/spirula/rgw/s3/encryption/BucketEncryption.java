@@ -39,20 +39,20 @@ public record BucketEncryption(@Nullable String masterKey) {
 
     /** Answers PutBucketEncryption. */
     public static CompletableFuture<Response> put(RequestContext call) {
-        return call.xml(DOCUMENT.root())
-                .thenCompose(document ->
-                        requireUsable(call.gateway(), document).thenCompose(x -> DOCUMENT.store(call, document)));
+        return call.xml(DOCUMENT.root()).thenCompose(document -> {
+            requireUsable(call.gateway(), document);
+            return DOCUMENT.store(call, document);
+        });
     }
 
     /** Fails if a default of aws:kms lacks a key, unless the gateway has a default key. */
-    public static CompletableFuture<Void> requireUsable(GatewayStorageLayer gateway, XmlElement document) {
+    public static void requireUsable(GatewayStorageLayer gateway, XmlElement document) {
         XmlElement rule = document.path("Rule").path("ApplyServerSideEncryptionByDefault");
         if (!ServerSideEncryption.KMS.equals(rule.value("SSEAlgorithm")) || rule.value("KMSMasterKeyID") != null) {
-            return CompletableFuture.allOf();
+            return;
         }
         S3Error.MALFORMED_XML.throwIf(
                 gateway.encryption().defaultKey() == null, "The gateway has no default key for aws:kms.");
-        return KmsEncryption.requireFinalized(gateway);
     }
 
     static boolean hasBucketKey(Bucket bucket) {

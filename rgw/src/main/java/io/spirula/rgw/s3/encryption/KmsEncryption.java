@@ -51,7 +51,7 @@ record KmsEncryption(String id, @Nullable KmsKeyName master, boolean isShared, S
                         + " default key (rgw_crypt_s3_kms_default_key_id).");
         KmsKeyName master = KmsKeyName.parse(id);
         if (settings.kms() == null) {
-            // Release 0.1 finds a test key only by its name, so the version stores the name in place of an ARN.
+            // A test key is found only by its name, so the version stores the name in place of an ARN.
             String name =
                     master == null || testKeys.contains(id) || !testKeys.contains(master.name()) ? id : master.name();
             return new KmsEncryption(name, null, false, context, hasBucketKey);
@@ -95,18 +95,7 @@ record KmsEncryption(String id, @Nullable KmsKeyName master, boolean isShared, S
 
     /** Returns an encryption with a new data key. */
     CompletableFuture<ServerSideEncryption> encrypt(GatewayStorageLayer gateway) {
-        return hasFirstFormat() ? newKey(gateway) : requireFinalized(gateway).thenCompose(x -> newKey(gateway));
-    }
 
-    /** Fails with NotImplemented while a gateway of release 0.1 may have to read what this one stores. */
-    static CompletableFuture<Void> requireFinalized(GatewayStorageLayer gateway) {
-        return gateway.keyRing()
-                .exists()
-                .thenAccept(exists -> S3Error.NOT_IMPLEMENTED.throwUnless(
-                        exists, "This use of SSE-KMS needs 'radosgw-admin upgrade finalize' in all zones."));
-    }
-
-    private CompletableFuture<ServerSideEncryption> newKey(GatewayStorageLayer gateway) {
         if (master == null) {
             return completedFuture(
                     wrap(gateway.newDataKey(), gateway.encryption().keys().find(id), null));

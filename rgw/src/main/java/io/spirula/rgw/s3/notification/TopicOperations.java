@@ -117,7 +117,7 @@ public final class TopicOperations {
         if (text.isEmpty()) {
             return CompletableFuture.completedFuture(present -> attributes);
         }
-        PolicyDocument policy = call.requireSupported(PolicyDocument.ofTopic(text), S3Error.MALFORMED_POLICY_DOCUMENT);
+        PolicyDocument policy = PolicyDocument.ofTopic(text).requireKnownKeys(S3Error.MALFORMED_POLICY_DOCUMENT);
         return call.bind(policy.principalNames()).thenApply(bindings -> present -> {
             String replaced = present == null ? null : present.attribute(Topic.POLICY_BINDINGS);
             Map<String, String> bound = new TreeMap<>(attributes);

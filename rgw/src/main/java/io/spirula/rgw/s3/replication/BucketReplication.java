@@ -83,8 +83,7 @@ public final class BucketReplication {
     public static CompletableFuture<String> check(
             GatewayStorageLayer gateway, NamedDocumentStore settings, Bucket bucket, XmlElement document) {
         ReplicationConfiguration configuration = ReplicationConfiguration.parse(document, Instant.EPOCH);
-        S3Error.INVALID_REQUEST.throwUnless(
-                gateway.store().excludesOldRelease(), "Replication needs the upgrade of the gateways to be finalized.");
+
         return ReplicationTarget.find(settings, configuration.target()).thenCompose(stored -> {
             ReplicationTarget target = configuration.require(stored, bucket);
             S3Error.INVALID_ARGUMENT.throwIf(

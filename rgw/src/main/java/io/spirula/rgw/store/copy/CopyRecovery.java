@@ -7,7 +7,6 @@ import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.StoreRepair;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,7 +88,7 @@ record CopyRecovery(
             throw new StoreException("the metadata pool has other users and buckets than the copy, or older ones:"
                     + " --yes-i-really-mean-it replaces them with the copy");
         }
-        driver.gate().raise(StoreFormat.V0_2);
+
         return (replacesTable ? driver.store().dropTable(ROOT) : CompletableFuture.allOf())
                 .thenCompose(x -> repair.beginRebuild(ROOT, true, () -> {}))
                 .thenCompose(ranges -> journal.fence(objects.key(), driver.random())

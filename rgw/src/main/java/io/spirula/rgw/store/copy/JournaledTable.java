@@ -90,16 +90,4 @@ final class JournaledTable {
                         ? journal.append(view, numbered).thenApply(x -> AttemptOutcome.done(true))
                         : completedFuture(AttemptOutcome.again()));
     }
-
-    /** Journals the present values of the cells that a change has written without a number. */
-    CompletableFuture<Void> journalLate(RowCompareAndSet committed) {
-        Set<CellAddress> cells = copied(committed).keySet();
-        return AsyncLoop.whileTrue(() -> root.table()
-                .read(committed.row(), cells)
-                .thenCompose(found -> {
-                    RowCompareAndSet same = new RowCompareAndSet(committed.row());
-                    cells.forEach(cell -> same.replace(cell, found.get(cell), found.get(cell)));
-                    return commit(same).thenApply(held -> !held);
-                }));
-    }
 }

@@ -13,10 +13,8 @@ import io.spirula.rgw.store.MetadataCopy;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.WriteForwardingTable;
-import io.spirula.rgw.store.format.FormatGate;
 import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,12 +43,12 @@ public final class RadosMetadataCopy implements MetadataCopy {
     /**
      * The services of the storage driver.
      *
-     * @param persistFormat completes an interrupted finalization
+     * @param persistFormat records the format of the store, unless it is recorded
      * @param errors translates the errors of RADOS
      */
     public record Driver(
             GatewayStore store,
-            FormatGate gate,
+
             Supplier<CompletableFuture<Void>> persistFormat,
             Reactor reactor,
             RandomGenerator random,
@@ -97,16 +95,9 @@ public final class RadosMetadataCopy implements MetadataCopy {
     }
 
     private CompletableFuture<Boolean> commit(RowCompareAndSet change) {
-        CompletableFuture<Boolean> result = isKept()
-                ? journaled.commit(change)
-                // A commit that follows the finalization learns of it, and may have missed the first snapshot.
-                : root.table()
-                        .commit(change)
-                        .thenCompose(held -> held && isKept()
-                                ? journaled.journalLate(change).thenApply(x -> true)
-                                : completedFuture(held));
-        return result.thenCompose(
-                held -> held && isKept() ? awaitBriefly(nextDrain()).thenApply(x -> true) : completedFuture(held));
+        return journaled
+                .commit(change)
+                .thenCompose(held -> held ? awaitBriefly(nextDrain()).thenApply(x -> true) : completedFuture(held));
     }
 
     /** Returns the end of a drain that starts after this call. Concurrent changes share it. */
@@ -168,7 +159,7 @@ public final class RadosMetadataCopy implements MetadataCopy {
 
     @Override
     public CompletableFuture<Void> createIfMissing(String place) {
-        return ifKept(() -> journal.read()
+        return call(() -> journal.read()
                 .thenCompose(view -> view.state().current().isPresent()
                         ? CompletableFuture.allOf()
                         : awaitBriefly(
@@ -177,7 +168,7 @@ public final class RadosMetadataCopy implements MetadataCopy {
 
     @Override
     public CompletableFuture<Void> maintain(String place) {
-        return ifKept(() -> openJournal().thenCompose(view -> {
+        return call(() -> openJournal().thenCompose(view -> {
             CopyState state = view.state();
             if (state.isLeased() && Math.abs(now().toEpochMilli() - state.leaseMs()) < LEASE.toMillis()) {
                 return CompletableFuture.allOf();
@@ -193,7 +184,7 @@ public final class RadosMetadataCopy implements MetadataCopy {
     @Override
     public CompletableFuture<Void> moveTo(String place) {
         String target = poolOf(place);
-        return ifKept(() -> openJournal()
+        return call(() -> openJournal()
                 .thenCompose(view -> update(view, target))
                 .thenCompose(x -> AsyncLoop.each(
                         pools.dataPools().get().keySet(),
@@ -309,14 +300,6 @@ public final class RadosMetadataCopy implements MetadataCopy {
 
     private Instant now() {
         return driver.reactor().clock().steadyNow();
-    }
-
-    private boolean isKept() {
-        return driver.gate().format().includes(StoreFormat.V0_2);
-    }
-
-    private CompletableFuture<Void> ifKept(Supplier<CompletableFuture<Void>> work) {
-        return isKept() ? call(work) : CompletableFuture.allOf();
     }
 
     /** Runs work on the reactor, and translates its errors. */

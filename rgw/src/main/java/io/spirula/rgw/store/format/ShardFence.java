@@ -4,16 +4,15 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.store.LruMap;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.AttemptOutcome;
-import io.spirula.rgw.store.StoreFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Keeps programs of release 0.1 from changing the shards of one pool, even if they were paused during the finalization
- * of an upgrade. Each change of a shard compares the shard's stored state. Each write in the format 0.2 leaves a mark
- * on that state, so the comparisons of release 0.1 fail in every shard that may hold anything new.
+ * Keeps programs of release 0.1 from changing the shards of one pool, even if they were paused while the store's format
+ * was raised. Each change of a shard compares the shard's stored state. Each write of a later release leaves a mark on
+ * that state, so the comparisons of release 0.1 fail in every shard that may hold anything new.
  */
 public final class ShardFence {
     private static final Bytes MARK = Bytes.of("<format 0.2>");
@@ -29,22 +28,19 @@ public final class ShardFence {
 
     /** The mark of a shard, as one write expects and leaves it. */
     public enum Mark {
-        ABSENT,
         /** The write itself adds the mark, because a full pool may accept only writes that free space. */
         ADDED,
         PRESENT
     }
 
-    private final FormatGate gate;
     private final Blocks blocks;
     private final Map<Bytes, Boolean> marked = new LruMap<>(KNOWN_SHARDS);
 
-    public ShardFence(FormatGate gate, Blocks blocks) {
-        this.gate = gate;
+    public ShardFence(Blocks blocks) {
         this.blocks = blocks;
     }
 
-    /** Returns a stored state without its mark. A mark also tells the gate that the upgrade has been finalized. */
+    /** Returns a stored state without its mark. */
     public Bytes read(Bytes object, Bytes stored) {
         int size = stored.size() - MARK.size();
         boolean isSuffix = blocks == Blocks.WRITES;
@@ -52,15 +48,21 @@ public final class ShardFence {
             marked.remove(object);
             return stored;
         }
-        remember(object);
+        marked.put(object, true);
         return stored.slice(isSuffix ? 0 : MARK.size(), size);
     }
 
-    /** Returns the form in which a new shard stores its state. */
-    public Bytes initial(Bytes state) {
-        return gate.format().includes(StoreFormat.V0_2) ? withMark(state) : state;
+    /** Returns whether a shard had the mark when it was last read or written. */
+    public boolean isMarked(Bytes object) {
+        return marked.containsKey(object);
     }
 
+    /** Returns whether any shard of the pool is known to have the mark. */
+    public boolean hasSeenMark() {
+        return !marked.isEmpty();
+    }
+
+    /** Returns the form in which a shard stores its state. */
     public Bytes withMark(Bytes state) {
         return Bytes.concat(blocks == Blocks.WRITES ? List.of(state, MARK) : List.of(MARK, state));
     }
@@ -75,19 +77,12 @@ public final class ShardFence {
             return write.apply(Mark.PRESENT);
         }
         // The last try expects the mark, because another gateway may add it at any time.
-        List<Mark> tries = gate.format().includes(StoreFormat.V0_2)
-                ? List.of(Mark.PRESENT, Mark.ADDED, Mark.PRESENT)
-                : List.of(Mark.ABSENT, Mark.PRESENT);
+        List<Mark> tries = List.of(Mark.PRESENT, Mark.ADDED, Mark.PRESENT);
         return AsyncLoop.retry(number -> write.apply(tries.get(number)).thenApply(held -> {
-            if (held && tries.get(number) != Mark.ABSENT) {
-                remember(object);
+            if (held) {
+                marked.put(object, true);
             }
             return AttemptOutcome.doneIf(held || number == tries.size() - 1, held);
         }));
-    }
-
-    private void remember(Bytes object) {
-        marked.put(object, true);
-        gate.raise(StoreFormat.V0_2);
     }
 }

@@ -11,7 +11,7 @@ import io.spirula.librados.Watch;
 import io.spirula.librados.WatchHandler;
 import io.spirula.librados.WriteOperation;
 import io.spirula.rgw.store.CacheInvalidationChannel;
-import io.spirula.rgw.store.format.FormatGate;
+import io.spirula.rgw.store.format.FormatRecord;
 import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Duration;
 import java.util.List;
@@ -93,7 +93,7 @@ final class RadosCacheInvalidationChannel implements CacheInvalidationChannel {
         @Override
         public void notified(Notification notification) {
             receiver.accept(notification.payload());
-            notification.acknowledge(FormatGate.REPLY);
+            notification.acknowledge(FormatRecord.REPLY);
         }
 
         @Override

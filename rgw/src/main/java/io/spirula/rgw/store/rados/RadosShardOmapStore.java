@@ -29,7 +29,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 
 /** Reads and writes the omaps of table shards, which are objects in a RADOS pool. */
 record RadosShardOmapStore(AsyncIoCtx io, ShardFence fence) implements ShardOmapStore {
@@ -97,7 +96,7 @@ record RadosShardOmapStore(AsyncIoCtx io, ShardFence fence) implements ShardOmap
 
     @Override
     public CompletableFuture<Boolean> create(Bytes object, Map<Bytes, Bytes> omap) {
-        return change(object, new WriteOperation().create(true).setOmap(withState(omap, fence::initial)), Errno.EEXIST);
+        return change(object, new WriteOperation().create(true).setOmap(withMark(omap)), Errno.EEXIST);
     }
 
     @Override
@@ -105,26 +104,24 @@ record RadosShardOmapStore(AsyncIoCtx io, ShardFence fence) implements ShardOmap
         Bytes state = write.expected().get(OmapKeys.STATE);
         if (state == null) {
             return change(
-                    object,
-                    withChanges(new WriteOperation().compareOmap(write.expected()), write, fence::initial),
-                    Errno.ECANCELED);
+                    object, withChanges(new WriteOperation().compareOmap(write.expected()), write), Errno.ECANCELED);
         }
         return fence.write(object, mark -> {
             WriteOperation op = expecting(write.expected(), mark);
             if (mark == ShardFence.Mark.ADDED) {
                 op.setOmap(Map.of(OmapKeys.STATE, fence.withMark(state)));
             }
-            UnaryOperator<Bytes> form = mark == ShardFence.Mark.ABSENT ? UnaryOperator.identity() : fence::withMark;
-            return change(object, withChanges(op, write, form), Errno.ECANCELED);
+
+            return change(object, withChanges(op, write), Errno.ECANCELED);
         });
     }
 
-    private static WriteOperation withChanges(WriteOperation op, ShardWrite write, UnaryOperator<Bytes> form) {
+    private WriteOperation withChanges(WriteOperation op, ShardWrite write) {
         if (!write.removed().isEmpty()) {
             op.removeOmap(write.removed());
         }
         write.removedRanges().forEach(range -> op.removeOmapRange(range.from(), range.to()));
-        write.batches().forEach(batch -> op.setOmap(withState(batch, form)));
+        write.batches().forEach(batch -> op.setOmap(withMark(batch)));
         return op;
     }
 
@@ -136,18 +133,17 @@ record RadosShardOmapStore(AsyncIoCtx io, ShardFence fence) implements ShardOmap
     }
 
     private WriteOperation expecting(Map<Bytes, Bytes> pairs, ShardFence.Mark mark) {
-        return new WriteOperation()
-                .compareOmap(mark == ShardFence.Mark.PRESENT ? withState(pairs, fence::withMark) : pairs);
+        return new WriteOperation().compareOmap(mark == ShardFence.Mark.PRESENT ? withMark(pairs) : pairs);
     }
 
     /** Returns omap pairs with the shard's state in its stored form. */
-    private static Map<Bytes, Bytes> withState(Map<Bytes, Bytes> pairs, UnaryOperator<Bytes> form) {
+    private Map<Bytes, Bytes> withMark(Map<Bytes, Bytes> pairs) {
         Bytes state = pairs.get(OmapKeys.STATE);
         if (state == null) {
             return pairs;
         }
         Map<Bytes, Bytes> stored = new HashMap<>(pairs);
-        stored.put(OmapKeys.STATE, form.apply(state));
+        stored.put(OmapKeys.STATE, fence.withMark(state));
         return stored;
     }
 

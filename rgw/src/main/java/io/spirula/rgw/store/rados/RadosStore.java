@@ -1,7 +1,6 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.admin.http.BlockingReactorCall;
-import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.OsdMap;
@@ -9,7 +8,6 @@ import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.store.LruMap;
 import io.spirula.common.stream.AsyncLoop;
-import io.spirula.common.stream.FutureFailures;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.Uuid;
 import io.spirula.librados.AsyncIoCtx;
@@ -22,13 +20,12 @@ import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.CacheInvalidationChannel;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.StoreNameValidator;
 import io.spirula.rgw.store.StoreRepair;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.copy.CopyPools;
 import io.spirula.rgw.store.copy.RadosMetadataCopy;
-import io.spirula.rgw.store.format.FormatGate;
+import io.spirula.rgw.store.format.FormatRecord;
 import io.spirula.rgw.store.format.ShardFence;
 import io.spirula.rgw.store.rados.omap.ShardOmapStore;
 import java.time.Duration;
@@ -72,7 +69,7 @@ public final class RadosStore implements GatewayStore {
     private final RadosShardOmapStore indexShards;
     private final RadosStoreUpgrade upgrade;
     private final RadosMetadataCopy metadataCopy;
-    private boolean wasEmpty;
+
     private final Map<String, ShardMap> tables = new LruMap<>(KNOWN_TABLES);
 
     private RadosStore(
@@ -82,25 +79,25 @@ public final class RadosStore implements GatewayStore {
             Map<String, AsyncIoCtx> pools,
             AsyncIoCtx control,
             DataBufferPool buffers) {
-        FormatGate gate = new FormatGate(control, RadosCacheInvalidationChannel.OBJECT);
+
         Resharder resharder = new Resharder(environment.reactor(), environment.random(), settings);
         this.buffers = buffers;
         this.fsid = client.fsid();
         this.rados = client.async();
         this.osdMap = () -> ClusterAccess.osdMap(client);
-        this.context =
-                new RadosStoreContext(environment.reactor(), environment.random(), settings, resharder, gate::format);
+        this.context = new RadosStoreContext(environment.reactor(), environment.random(), settings, resharder);
         this.pools = pools;
-        this.metaShards = new RadosShardOmapStore(
-                pool(GatewayPools.META), new ShardFence(gate, ShardFence.Blocks.READS_AND_WRITES));
-        this.indexShards =
-                new RadosShardOmapStore(pool(GatewayPools.INDEX), new ShardFence(gate, ShardFence.Blocks.WRITES));
-        this.upgrade = new RadosStoreUpgrade(context, gate, metaShards);
+        this.metaShards =
+                new RadosShardOmapStore(pool(GatewayPools.META), new ShardFence(ShardFence.Blocks.READS_AND_WRITES));
+        this.indexShards = new RadosShardOmapStore(pool(GatewayPools.INDEX), new ShardFence(ShardFence.Blocks.WRITES));
+        this.notices = new RadosCacheInvalidationChannel(
+                pool(GatewayPools.CONTROL), context.reactor(), context.random(), resharder.background());
+        this.upgrade = new RadosStoreUpgrade(
+                new FormatRecord(control, RadosCacheInvalidationChannel.OBJECT), metaShards, notices);
         this.metadataCopy = new RadosMetadataCopy(
                 new RadosMetadataCopy.Driver(
                         this,
-                        gate,
-                        upgrade::persist,
+                        upgrade::complete,
                         context.reactor(),
                         context.random(),
                         resharder.background(),
@@ -114,11 +111,6 @@ public final class RadosStore implements GatewayStore {
                         () -> GatewayPools.dataPools(osdMap.get()),
                         GatewayPools.DATA,
                         GatewayPools.OF_SPARE_KEYS));
-        this.notices = new RadosCacheInvalidationChannel(
-                pool(GatewayPools.CONTROL),
-                context.reactor(),
-                context.random(),
-                context.resharder().background());
     }
 
     /**
@@ -156,33 +148,17 @@ public final class RadosStore implements GatewayStore {
     }
 
     private CompletableFuture<RadosStore> start() {
-        return context.call(() -> upgrade.detect(indexShards)).thenApply(exists -> {
-            wasEmpty = !exists;
-            upgrade.follow();
-            return this;
-        });
-    }
-
-    /**
-     * Creates the pools of a store that keeps an older format until {@link #finalizeUpgrade}, for tests of upgrades.
-     */
-    public static CompletableFuture<Void> create(Rados rados, StoreFormat format) {
-        return GatewayPools.create(rados.async())
-                .thenCompose(v -> controlPool(rados.async(), RadosStoreSettings.DEFAULT))
-                .thenCompose(control -> new FormatGate(control, RadosCacheInvalidationChannel.OBJECT).record(format));
+        return context.call(() -> upgrade.detect(indexShards)).thenApply(x -> this);
     }
 
     /** Returns whether no gateway had used the pools when this driver opened them. */
     public boolean wasEmpty() {
-        return wasEmpty;
+        return upgrade.wasEmpty();
     }
 
-    @Override
-    public CompletableFuture<Void> finalizeUpgrade() {
-        return createTable(GatewayStorageLayer.ROOT)
-                .thenCompose(v -> upgrade.finish())
-                // An old gateway that has started meanwhile must not serve from its cache.
-                .thenCompose(v -> notices.send(Bytes.EMPTY));
+    /** Returns whether the store still has the format of release 0.1. Creating the root table raises it. */
+    public boolean isUpgradePending() {
+        return upgrade.isPending();
     }
 
     private AsyncIoCtx pool(String name) {
@@ -200,10 +176,9 @@ public final class RadosStore implements GatewayStore {
         return context.call(() -> name.equals(GatewayStorageLayer.ROOT)
                 ? metadataCopy
                         .requireOriginal()
+                        .thenCompose(v -> upgrade.requireNoOldGateway())
                         .thenCompose(v -> table.create())
-                        .thenCompose(v -> upgrade.persist()
-                                // Clients need a gateway to free space. The root table tells the format, too.
-                                .exceptionallyCompose(FutureFailures.ignoring(StoreException.Full.class)))
+                        .thenCompose(v -> upgrade.raise())
                 : table.create());
     }
 
@@ -251,8 +226,8 @@ public final class RadosStore implements GatewayStore {
     }
 
     @Override
-    public StoreFormat format() {
-        return context.format().get();
+    public boolean keepsPacks() {
+        return true;
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.store.StoreFormat;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -13,12 +12,7 @@ import java.util.random.RandomGenerator;
  * The services that all tables of one {@link RadosStore} share: the reactor, random numbers, the settings and the
  * resharder.
  */
-record RadosStoreContext(
-        Reactor reactor,
-        RandomGenerator random,
-        RadosStoreSettings settings,
-        Resharder resharder,
-        Supplier<StoreFormat> format) {
+record RadosStoreContext(Reactor reactor, RandomGenerator random, RadosStoreSettings settings, Resharder resharder) {
     /** Starts an asynchronous call on the reactor thread, which owns all state of the store. */
     <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> start) {
         if (reactor.isCurrent()) {

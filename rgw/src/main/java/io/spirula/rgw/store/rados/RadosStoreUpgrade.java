@@ -2,56 +2,77 @@ package io.spirula.rgw.store.rados;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.spirula.common.daemon.GatedFormat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.FutureFailures;
 import io.spirula.common.stream.LoopStep;
 import io.spirula.librados.ListedObject;
 import io.spirula.librados.ObjectCursor;
 import io.spirula.rgw.storage.GatewayStorageLayer;
-import io.spirula.rgw.store.StoreFormat;
-import io.spirula.rgw.store.format.FormatGate;
+import io.spirula.rgw.store.CacheInvalidationChannel;
+import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.format.FormatRecord;
+import io.spirula.rgw.store.format.ShardFence;
 import io.spirula.rgw.store.rados.omap.ShardOmapStore;
 import io.spirula.rgw.store.rados.omap.ShardWrite;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Finds, follows and raises the format of a store. An upgrade is final once a shard of the root table has the mark of
- * {@link ShardFence}. Any gateway that sees such a mark completes an interrupted finalization.
- *
- * @param meta the shards in the metadata pool
+ * Finds the format of a store, and raises that of release 0.1 before this driver writes anything. The format is raised
+ * once the root table's first shard has the mark of {@link ShardFence}: no program of release 0.1 starts from then on,
+ * and running gateways of release 0.2 switch within seconds. Each step may be repeated, also by several gateways at
+ * once. The record comes last, so the next gateway completes what a crash has interrupted.
  */
-record RadosStoreUpgrade(RadosStoreContext context, FormatGate gate, RadosShardOmapStore meta) {
-    private static final Logger LOG = LoggerFactory.getLogger(RadosStoreUpgrade.class);
+final class RadosStoreUpgrade {
     private static final Bytes ROOT = ShardMap.firstObject(GatewayStorageLayer.ROOT);
-    private static final Duration POLL = Duration.ofSeconds(2);
     private static final int SAMPLED_SHARDS = 32;
 
-    /** Learns the format without writing anything. Returns false if the store is new, and so gets the newest one. */
-    CompletableFuture<Boolean> detect(RadosShardOmapStore index) {
-        return gate.load()
-                .thenCompose(isRecorded -> readMark(meta, ROOT)
-                        .thenCompose(hasRoot -> isRecorded || hasRoot ? completedFuture(true) : readSomeMarks(index)))
-                .thenApply(exists -> {
-                    if (!exists) {
-                        gate.raise(StoreFormat.newest());
-                    }
-                    return exists;
+    private final FormatRecord record;
+    private final RadosShardOmapStore meta;
+    private final CacheInvalidationChannel notices;
+    private volatile boolean wasEmpty;
+    private volatile boolean isPending;
+
+    /** Creates the upgrade of a store, whose metadata pool has the shards {@code meta}. */
+    RadosStoreUpgrade(FormatRecord record, RadosShardOmapStore meta, CacheInvalidationChannel notices) {
+        this.record = record;
+        this.meta = meta;
+        this.notices = notices;
+    }
+
+    /** Learns the format without writing anything. */
+    CompletableFuture<Void> detect(RadosShardOmapStore index) {
+        return record.load()
+                .thenCompose(isRecorded -> isReadable(meta, ROOT)
+                        .thenCompose(hasRoot -> isRecorded || hasRoot ? completedFuture(true) : hasShards(index)))
+                .thenAccept(exists -> {
+                    wasEmpty = !exists;
+                    isPending = exists
+                            && !record.isCurrent()
+                            && !meta.fence().isMarked(ROOT)
+                            && !index.fence().hasSeenMark();
                 });
     }
 
-    /** Reads a shard's state, whose mark raises the gate. Returns whether the shard is readable. */
-    private static CompletableFuture<Boolean> readMark(ShardOmapStore shards, Bytes object) {
+    boolean wasEmpty() {
+        return wasEmpty;
+    }
+
+    boolean isPending() {
+        return isPending;
+    }
+
+    /** Reads a shard's state. Returns whether the shard is readable. */
+    private static CompletableFuture<Boolean> isReadable(ShardOmapStore shards, Bytes object) {
         return shards.state(object)
                 .thenApply(state -> true)
                 .exceptionallyCompose(RadosErrors.ifMissingOrDamaged(() -> completedFuture(false)));
     }
 
     /** Tells a new store from one that has lost its metadata. Returns whether the index pool has shards. */
-    private static CompletableFuture<Boolean> readSomeMarks(RadosShardOmapStore index) {
+    private static CompletableFuture<Boolean> hasShards(RadosShardOmapStore index) {
         return AsyncLoop.<ObjectCursor, List<ListedObject>>iterate(
                         ObjectCursor.START,
                         cursor -> index.io()
@@ -60,67 +81,55 @@ record RadosStoreUpgrade(RadosStoreContext context, FormatGate gate, RadosShardO
                                         page.objects().isEmpty() && !page.next().isEnd()
                                                 ? LoopStep.next(page.next())
                                                 : LoopStep.last(page.objects())))
-                .thenCompose(objects -> AsyncLoop.map(objects, object -> readMark(index, object.name())))
+                .thenCompose(objects -> AsyncLoop.map(objects, object -> isReadable(index, object.name())))
                 .thenApply(readable -> readable.contains(true));
     }
 
-    /** Polls the root table until the store has the newest format, or the driver is closed. */
-    void follow() {
-        if (gate.format() != StoreFormat.newest()) {
-            context.reactor().schedule(POLL, this::poll);
-        }
-    }
-
-    private void poll() {
-        if (context.resharder().isClosed()) {
-            return;
-        }
-        context.resharder()
-                .background()
-                .start(
-                        "follow the format of the store",
-                        () -> readMark(meta, ROOT)
-                                .thenCompose(x -> gate.format() != StoreFormat.newest()
-                                        ? CompletableFuture.allOf()
-                                        : persist()
-                                                .thenRun(() -> LOG.info(
-                                                        "the store has the format {} now",
-                                                        gate.format().release()))),
-                        () -> {
-                            if (gate.format() != StoreFormat.newest() || !gate.isRecorded()) {
-                                context.reactor().schedule(POLL, this::poll);
-                            }
-                        });
-    }
-
-    /** Stores the format that this driver knows, unless it is stored already. The root table must exist. */
-    CompletableFuture<Void> persist() {
-        StoreFormat format = gate.format();
-        return gate.isRecorded()
+    /**
+     * Fails while gateways of release 0.1 still serve this store. The marks would make them fail all requests, although
+     * they answer health probes, and nothing could undo that.
+     */
+    CompletableFuture<Void> requireNoOldGateway() {
+        return !isPending
                 ? CompletableFuture.allOf()
-                : (format.includes(StoreFormat.V0_2) ? fenceRoot() : CompletableFuture.allOf())
-                        .thenCompose(x -> gate.record(format))
+                : record.gatewaysWithout(GatedFormat.RELEASE_0_2)
+                        .thenAccept(old -> {
+                            if (!old.isEmpty()) {
+                                throw new StoreException("gateways of release 0.1 are running ("
+                                        + String.join(", ", old) + "), so nothing was changed: "
+                                        + GatedFormat.WAY_FROM_0_1);
+                            }
+                        })
                         .handle(RadosErrors::translate);
     }
 
-    /** Raises the store to the newest format, unless a gateway of release 0.1 answers. */
-    CompletableFuture<Void> finish() {
-        return (gate.format() == StoreFormat.newest() ? CompletableFuture.allOf() : gate.requireNoOldGateway())
+    /** Raises the format of a store whose root table exists. Only the first mark must find space. */
+    CompletableFuture<Void> raise() {
+        return (record.isCurrent() || meta.fence().isMarked(ROOT) ? CompletableFuture.allOf() : fence(ROOT))
+                .handle(RadosErrors::translate)
                 .thenCompose(x -> {
-                    gate.raise(StoreFormat.newest());
-                    return persist();
-                })
-                .handle(RadosErrors::translate);
+                    isPending = false;
+                    // Clients need a gateway to free space.
+                    return complete().exceptionallyCompose(FutureFailures.ignoring(StoreException.Full.class));
+                });
     }
 
-    /** Marks the shards of the root table, beginning with the one that each program reads when it starts. */
-    private CompletableFuture<Void> fenceRoot() {
-        return fence(ROOT)
-                .thenCompose(x -> meta.names(name -> name.startsWith(ShardMap.objectPrefix(GatewayStorageLayer.ROOT))))
-                .thenCompose(others -> AsyncLoop.each(
-                        others,
-                        shard -> fence(shard)
-                                .exceptionallyCompose(RadosErrors.ifMissingOrDamaged(CompletableFuture::allOf))));
+    /** Marks all shards of the root table, and records the format, unless that is done. */
+    CompletableFuture<Void> complete() {
+        return record.isCurrent()
+                ? CompletableFuture.allOf()
+                : fence(ROOT)
+                        // An old gateway that has started just before the mark must not serve from its cache.
+                        .thenCompose(x -> wasEmpty ? CompletableFuture.allOf() : notices.send(Bytes.EMPTY))
+                        .thenCompose(x ->
+                                meta.names(name -> name.startsWith(ShardMap.objectPrefix(GatewayStorageLayer.ROOT))))
+                        .thenCompose(others -> AsyncLoop.each(
+                                others,
+                                shard -> fence(shard)
+                                        .exceptionallyCompose(
+                                                RadosErrors.ifMissingOrDamaged(CompletableFuture::allOf))))
+                        .thenCompose(x -> record.recordCurrent())
+                        .handle(RadosErrors::translate);
     }
 
     private CompletableFuture<Void> fence(Bytes shard) {

@@ -2,7 +2,6 @@ package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AttemptOutcome;
-import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.rados.omap.ShardOmapStore;
 import io.spirula.rgw.store.rados.omap.ShardState;
 import io.spirula.rgw.store.rados.overflow.RowCompaction;
@@ -42,7 +41,7 @@ final class ShardCompactor {
      * Starts to move a row's older versions out of the shard. Returns false if the caller should try a split instead.
      */
     boolean spill(Bytes row) {
-        if (hasFailed || !context.format().get().includes(StoreFormat.V0_2)) {
+        if (hasFailed) {
             hasFailed = false;
             return false;
         }

@@ -246,7 +246,6 @@ final class ShardMap {
                     context.reactor(),
                     random,
                     resharder.background(),
-                    context.format(),
                     resharder::isClosed));
         }
         return publisher;

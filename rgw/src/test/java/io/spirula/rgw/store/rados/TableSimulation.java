@@ -7,7 +7,6 @@ import io.spirula.common.env.Futures;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.StoreRepair;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
@@ -70,7 +69,6 @@ abstract class TableSimulation {
         final StoreRepair repair;
         final Random random;
         int clients;
-        StoreFormat format = StoreFormat.V0_2;
 
         Gateway(Random random) {
             this(random, SETTINGS);
@@ -81,7 +79,7 @@ abstract class TableSimulation {
             access = new SimulatedShardOmapStore(objects, reactor, random);
             resharder = new Resharder(reactor, random, settings);
             ShardMap map = new ShardMap(TABLE, access, random, settings.shardBytes());
-            RadosStoreContext context = new RadosStoreContext(reactor, random, settings, resharder, () -> format);
+            RadosStoreContext context = new RadosStoreContext(reactor, random, settings, resharder);
             table = new RadosTable(context, () -> map);
             repair = new RadosStoreRepair(
                     context,

@@ -12,12 +12,12 @@ import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.SparseScanTable;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.StoreRepair;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.rados.omap.OmapKeys;
 import io.spirula.rgw.store.rados.omap.ShardState;
 import io.spirula.rgw.store.rados.omap.ShardWrite;
+import io.spirula.rgw.store.rados.summary.SummaryKeys;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -39,9 +39,8 @@ class TableSummaryTest extends TableSimulation {
         return seeds().limit(Long.getLong("spirula.runs", 10));
     }
 
-    private Gateway loaded(long seed, StoreFormat format) {
+    private Gateway loaded(long seed) {
         Gateway gateway = new Gateway(new Random(seed));
-        gateway.format = format;
         get(new RadosTableLifecycle(gateway.access, TABLE).create());
         grow(gateway, 40);
         return gateway;
@@ -90,7 +89,7 @@ class TableSummaryTest extends TableSimulation {
     @ParameterizedTest
     @MethodSource("fewSeeds")
     void theSummaryCatchesUpWithConcurrentWritersAndNeverMissesAnUpload(long seed) {
-        Gateway lasting = loaded(seed, StoreFormat.V0_2);
+        Gateway lasting = loaded(seed);
         Random random = lasting.random;
         for (int round = 0; round < 12; round++) {
             Gateway other = new Gateway(new Random(random.nextLong()));
@@ -121,7 +120,7 @@ class TableSummaryTest extends TableSimulation {
 
     @Test
     void aSweepFindsTheWritesOfADeadGateway() {
-        Gateway mortal = loaded(1, StoreFormat.V0_2);
+        Gateway mortal = loaded(1);
         Gateway other = new Gateway(new Random(2));
         Instant start = reactor.clock().now();
         get(mortal.table.commit(
@@ -142,26 +141,27 @@ class TableSummaryTest extends TableSimulation {
     }
 
     @Test
-    void theSummaryIsUsedOnlyAfterASweepInTheNewFormat() {
-        Gateway gateway = loaded(1, StoreFormat.V0_1);
-        ShardState.ShardRef second =
-                requireNonNull(state(ShardMap.firstObject(TABLE)).next());
-        get(gateway.access.write(
+    void aTableOfRelease01IsSummarizedOnlyAfterASweep() {
+        Gateway old = loaded(1);
+        Bytes first = ShardMap.firstObject(TABLE);
+        ShardState.ShardRef second = requireNonNull(state(first).next());
+        get(old.access.write(
                 second.object(), new ShardWrite().put(OmapKeys.of(second.row(), GARBAGE), Bytes.of("unpublished"))));
-        assertSummaryIsCurrent(gateway);
-        assertThat(objects.get(ShardMap.firstObject(TABLE)))
-                .containsEntry(Bytes.concat(List.of(OmapKeys.SHARDS, second.row())), second.object());
+        Bytes listed = Bytes.concat(List.of(OmapKeys.SHARDS, second.row()));
+        get(old.access.write(first, SummaryKeys.removeSummary(new ShardWrite()).put(listed, second.object())));
+        old.resharder.close();
 
-        gateway.format = StoreFormat.V0_2;
+        Gateway gateway = new Gateway(new Random(2));
         assertThat(get(gateway.table.recentCounters()).isExact()).isTrue();
         reactor.advance(LAG);
         assertThat(get(gateway.table.recentCounters()).isExact()).isFalse();
         assertSummaryIsCurrent(gateway);
+        assertThat(objects.get(first)).doesNotContainKey(listed);
     }
 
     @Test
     void aSummaryThatHasLostRecordsIsBuiltAgain() {
-        Gateway gateway = loaded(1, StoreFormat.V0_2);
+        Gateway gateway = loaded(1);
         requireNonNull(objects.get(ShardMap.firstObject(TABLE)))
                 .keySet()
                 .removeIf(key -> key.startsWith(Bytes.of("\0tr")));
@@ -173,7 +173,7 @@ class TableSummaryTest extends TableSimulation {
 
     @Test
     void theScrubReachesEachLostShardAndARequestNamesItAtOnce() {
-        Gateway gateway = loaded(1, StoreFormat.V0_2);
+        Gateway gateway = loaded(1);
         objects.values().removeIf(omap -> state(omap).next() == null);
         Gateway fresh = new Gateway(new Random(2));
         var damage = (StoreException.Damaged)
@@ -186,7 +186,7 @@ class TableSummaryTest extends TableSimulation {
 
     @Test
     void aLostShardIsFoundAlthoughTheSummaryLacksItsPredecessor() {
-        Gateway gateway = loaded(1, StoreFormat.V0_2);
+        Gateway gateway = loaded(1);
         ShardMap unpublished = new ShardMap(TABLE, gateway.access, gateway.random, SETTINGS.shardBytes());
         for (String row : List.of("02", "01")) {
             get(new ShardSplit(gateway.random, unpublished, unpublished.first())

@@ -10,7 +10,6 @@ import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.VersionPage;
@@ -32,7 +31,6 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests a key with more versions than a shard holds, while gateways compact it, reshard and die. */
@@ -94,9 +92,8 @@ class VersionOverflowTest extends TableSimulation {
                 });
     }
 
-    private Gateway withVersions(long seed, int count, StoreFormat format) {
+    private Gateway withVersions(long seed, int count) {
         Gateway gateway = new Gateway(new Random(seed));
-        gateway.format = format;
         get(new RadosTableLifecycle(gateway.access, TABLE).create());
         IntStream.range(0, count).forEach(_ -> get(change(gateway, newColumn(), false)));
         settle();
@@ -134,7 +131,7 @@ class VersionOverflowTest extends TableSimulation {
     @ParameterizedTest
     @MethodSource("fewSeeds")
     void noVersionIsLostOrRevived(long seed) {
-        Gateway lasting = withVersions(seed, 60, StoreFormat.V0_2);
+        Gateway lasting = withVersions(seed, 60);
         Random random = lasting.random;
         for (int round = 0; round < 10; round++) {
             Gateway mortal = new Gateway(new Random(random.nextLong()));
@@ -166,7 +163,7 @@ class VersionOverflowTest extends TableSimulation {
 
     @Test
     void aVersionThatMovesBetweenTheSectionsIsAlwaysInOneOfThem() {
-        Gateway writer = withVersions(1, 300, StoreFormat.V0_2);
+        Gateway writer = withVersions(1, 300);
         Gateway reader = new Gateway(new Random(2));
         List<Bytes> values = List.copyOf(model.values());
         CompletableFuture<Void> promotions = AsyncLoop.each(
@@ -192,11 +189,9 @@ class VersionOverflowTest extends TableSimulation {
         assertThat(segments()).isEmpty();
     }
 
-    @ParameterizedTest
-    @EnumSource(StoreFormat.class)
-    void aNewVersionDoesNotReadTheOldOnesAgain(StoreFormat format) {
+    @Test
+    void aNewVersionDoesNotReadTheOldOnesAgain() {
         Gateway gateway = new Gateway(new Random(1), SETTINGS.withShardBytes(256 << 10));
-        gateway.format = format;
         get(new RadosTableLifecycle(gateway.access, TABLE).create());
         int count = 10_000;
         IntStream.range(0, count)
@@ -204,17 +199,13 @@ class VersionOverflowTest extends TableSimulation {
 
         assertThat(gateway.access.pairsRead).isLessThan(4L * count);
         assertThat(listed(gateway, 1000)).hasSize(count);
-        if (format == StoreFormat.V0_1) {
-            assertThat(segments()).isEmpty();
-        } else {
-            assertThat(objects.values()).allMatch(omap -> omap.size() < 700);
-        }
+        assertThat(objects.values()).allMatch(omap -> omap.size() < 700);
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
     void nothingRemainsOfATableWhoseCompactionWasInterrupted(long seed) {
-        Gateway mortal = withVersions(seed, 30, StoreFormat.V0_2);
+        Gateway mortal = withVersions(seed, 30);
         inBackground(
                 AsyncLoop.whileTrue(() -> change(mortal, newColumn(), false).thenApply(_ -> true)));
         reactor.advance(Duration.ofMillis(mortal.random.nextInt(400)));
@@ -226,7 +217,7 @@ class VersionOverflowTest extends TableSimulation {
 
     @Test
     void aLostSegmentIsReportedAndCostsOnlyItsVersions() {
-        Gateway gateway = withVersions(1, 100, StoreFormat.V0_2);
+        Gateway gateway = withVersions(1, 100);
         requireNonNull(objects.remove(segments().getFirst())).values().forEach(model.values()::remove);
 
         assertThatThrownBy(() -> listed(gateway, 10)).hasCauseInstanceOf(StoreException.Damaged.class);
@@ -243,7 +234,7 @@ class VersionOverflowTest extends TableSimulation {
 
     @Test
     void theRebuildOfALostShardRemovesItsSegments() {
-        Gateway gateway = withVersions(1, 100, StoreFormat.V0_2);
+        Gateway gateway = withVersions(1, 100);
         objects.remove(ShardMap.firstObject(TABLE));
         assertThat(segments()).isNotEmpty();
         get(gateway.repair.beginRebuild(TABLE, false, () -> {}));

@@ -22,8 +22,8 @@ public final class OmapKeys {
     /** The omap key prefix of a shard's counters, of which each gateway stores its own set ({@link ShardCounters}). */
     public static final Bytes TALLIES = Bytes.of("\0c");
     /**
-     * The key prefix of the list of shards that gateways of release 0.1 keep in a table's first shard. The rest of a
-     * key is a shard's first row.
+     * The key prefix of the list of shards that gateways of release 0.1 have kept in a table's first shard. The rest of
+     * a key is a shard's first row.
      */
     public static final Bytes SHARDS = Bytes.of("\0d");
 

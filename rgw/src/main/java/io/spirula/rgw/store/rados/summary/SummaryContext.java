@@ -3,13 +3,11 @@ package io.spirula.rgw.store.rados.summary;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.env.Reactor;
-import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -25,7 +23,7 @@ public record SummaryContext(
         Reactor reactor,
         RandomGenerator random,
         BackgroundTasks background,
-        Supplier<StoreFormat> format,
+
         BooleanSupplier isClosed) {
     Instant now() {
         return reactor.clock().steadyNow();

@@ -20,7 +20,7 @@ record SummaryHeader(
         long epoch, long sequence, long shards, Map<String, Long> counters, Coverage coverage, SweepCursor cursor) {
     /** The extent to which a summary reflects the table. The codes are part of the stored format. */
     enum Coverage {
-        /** Gateways of release 0.1 may change the table without publishing that. */
+        /** No sweep has begun, so changes from before the summary, or by gateways of release 0.1, may be missing. */
         PARTIAL(0),
         /** All gateways publish their changes, and the first sweep has not ended. */
         BUILDING(1),

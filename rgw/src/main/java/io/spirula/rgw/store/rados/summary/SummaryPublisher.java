@@ -223,7 +223,7 @@ public final class SummaryPublisher {
 
     /** Sweeps the table in the background if a read has found its summary unfinished, or a writer dead. */
     public void sweepIfNeeded(SummarySnapshot summary) {
-        if (summary.needsSweep(context.now(), context.format().get())) {
+        if (summary.needsSweep(context.now())) {
             sweep();
         }
     }

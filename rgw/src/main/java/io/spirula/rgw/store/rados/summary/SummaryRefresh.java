@@ -8,7 +8,6 @@ import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.AttemptOutcome;
 import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.rados.omap.OmapKeys;
 import io.spirula.rgw.store.rados.omap.ShardOmapStore;
 import io.spirula.rgw.store.rados.omap.ShardState;
@@ -230,23 +229,15 @@ final class SummaryRefresh {
         if (coverage == Coverage.BUILDING && !cursor.isSweeping()) {
             coverage = Coverage.COMPLETE;
             write.removeRange(OmapKeys.SHARDS, OmapKeys.END_OF_SHARDS);
-        } else if (coverage == Coverage.PARTIAL && context.format().get().includes(StoreFormat.V0_2)) {
+        } else if (coverage == Coverage.PARTIAL) {
             coverage = Coverage.BUILDING;
             sinceMs = 0;
         }
-        List<Bytes> remainders = List.of();
-        if (coverage == Coverage.PARTIAL) { // Gateways of release 0.1 need their own list of the shards.
-            edit.added().stream()
-                    .map(ShardSummary::shard)
-                    .filter(shard -> !shard.row().isEmpty())
-                    .forEach(shard -> write.put(SummaryKeys.join(OmapKeys.SHARDS, shard.row()), shard.object()));
-        } else {
-            cursor = sinceMs == Long.MAX_VALUE ? cursor : cursor.withNewGoal(sinceMs);
-            remainders = edit.added().stream()
-                    .filter(record -> !record.isObserved())
-                    .map(record -> record.shard().row())
-                    .toList();
-        }
+        cursor = sinceMs == Long.MAX_VALUE ? cursor : cursor.withNewGoal(sinceMs);
+        List<Bytes> remainders = edit.added().stream()
+                .filter(record -> !record.isObserved())
+                .map(record -> record.shard().row())
+                .toList();
         edit.addTo(write, coverage, cursor);
         return write(write, new Outcome(rejected, remainders, cursor.isSweeping(), damage));
     }

@@ -2,7 +2,6 @@ package io.spirula.rgw.store.rados.summary;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
-import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.rados.omap.ShardOmapStore;
 import io.spirula.rgw.store.rados.omap.ShardOmapStore.PageRequest;
 import io.spirula.rgw.store.rados.omap.ShardState;
@@ -85,12 +84,10 @@ public final class SummarySnapshot {
         return expired(pages.get(1), REGISTRATION_LIFE, now);
     }
 
-    boolean needsSweep(Instant now, StoreFormat format) {
+    boolean needsSweep(Instant now) {
         boolean isUnfinished =
                 !isComplete() || header != null && header.cursor().isSweeping();
-        return isSharded()
-                && format.includes(StoreFormat.V0_2)
-                && (isUnfinished || !expiredWriters(now).isEmpty());
+        return isSharded() && (isUnfinished || !expiredWriters(now).isEmpty());
     }
 
     /** Returns the registrations or announcements of a page that have reached an age. */

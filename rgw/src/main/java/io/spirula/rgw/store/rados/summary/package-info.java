@@ -13,8 +13,8 @@
  * <p>Listings of multipart uploads must be exact. So a row is announced before it gets an upload, and the announcement
  * stays until the record of its shard has been refreshed.
  *
- * <p>Gateways of release 0.1 ignore the summary. Later ones maintain it in each format, but use it for more than
- * routing only after a sweep that has begun in the format V0_2.
+ * <p>A table of release 0.1 has no summary, or an incomplete one. A summary is therefore used for more than routing
+ * only after its first sweep.
  */
 @org.jspecify.annotations.NullMarked
 package io.spirula.rgw.store.rados.summary;
