@@ -6,7 +6,13 @@ import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.mds.state.Cap;
 import io.spirula.mds.state.Inode;
 
-/** Decides which capabilities may coexist, and which ones a client's open files call for. */
+/**
+ * Decides which capabilities may coexist, and which ones a client's open files call for.
+ *
+ * <p>Every writer gets {@code As}, without which libcephfs does not write. A client never has {@code Fc} and {@code Fw}
+ * without {@code Fb}, because libcephfs would write to the OSDs and then read old data from its cache. {@code Lx} and
+ * {@code Xx} are never issued.
+ */
 public final class CapCompatibilityRules {
     /** The cap bits of a writer that is the only client with the file open. Ceph: the loner. */
     static final int SOLE_WRITER = FILE_SHARED | FILE_EXCL | FILE_CACHE | FILE_READ | FILE_WRITE | FILE_BUFFER;

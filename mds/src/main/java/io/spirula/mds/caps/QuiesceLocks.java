@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The MDS finds an inode's ancestors only by its primary link, so it cannot tell whether another hard link lies in a
  * quiesced directory. A quiesce lock therefore covers every hard-linked file in its scope. The scope is the enclosing
  * subvolume, which hard links cannot leave, or else the whole file system.
+ *
+ * <p>A link that was made across the subvolume's boundary before the directory became a subvolume is not followed.
  */
 public final class QuiesceLocks {
     /** The lock that blocks all changes below one quiesced directory. Ceph: quiescelock. */

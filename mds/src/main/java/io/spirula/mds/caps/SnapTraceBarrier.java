@@ -17,6 +17,9 @@ import java.util.Set;
  * Finds out whether clients have processed the snap traces that this rank has sent. A migration waits for that, because
  * clients take a realm's parent even from an outdated trace, and the importing rank may move the realm. Ceph:
  * Server::flush_client_sessions.
+ *
+ * <p>Rank 0 evicts a client that does not answer within {@code mds_cap_revoke_eviction_timeout}, and the other ranks
+ * after the client's session timeout.
  */
 public final class SnapTraceBarrier {
     private static final int SUBTREE_BYTES = 64;

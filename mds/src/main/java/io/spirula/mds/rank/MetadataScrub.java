@@ -42,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  * inodes. Ceph: ScrubStack.
  *
  * <p>The walk is depth first, and takes a batch of dentries at a time. So its memory depends only on the depth.
+ *
+ * <p>The scrub sums the statistics of a directory's children in the order of the listing. A change of a child that it
+ * has passed corrects the sum, so the result is exact while clients work.
  */
 final class MetadataScrub {
     /** The scrub option that scans the data pools for lost files even if no damage is found. */

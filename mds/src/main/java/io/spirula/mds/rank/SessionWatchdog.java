@@ -30,6 +30,15 @@ import java.util.stream.IntStream;
 /**
  * Evicts the clients that are unresponsive or fail to release revoked caps, recalls caps while the cache is too large,
  * and reports both as health metrics.
+ *
+ * <p>The time for releasing a cap does not run while the journal is stalled, nor for a file while the OSDs are paused
+ * or one of them is down and in: the client may be unable to write its data then. Other clients get an evicted client's
+ * caps together with the epoch of the OSD map that blocklists it. A client may ask for a longer session timeout, as
+ * NFS-Ganesha does, up to {@code session_autoclose}.
+ *
+ * <p>A silent client that only reads stops using its cache at the session timeout, and gets the revocations before its
+ * session is renewed. The session's record notes this first, so that a successor revokes all caps that the client
+ * reports. A migration of its inodes needs its answer, and evicts it if it stays silent.
  */
 final class SessionWatchdog {
     private static final Duration SLOW = Duration.ofSeconds(30);

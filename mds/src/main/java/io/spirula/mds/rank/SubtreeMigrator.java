@@ -34,6 +34,16 @@ import org.jspecify.annotations.Nullable;
  * Decides when subtrees migrate, and propagates recursive statistics across subtree boundaries. Subtrees migrate only
  * between rank 0 and another rank: they are exported when a pinned directory is used, and return when a request needs
  * that or the other rank stops.
+ *
+ * <p>If a client or an OSD blocks an export for 15 s, rank 0 unfreezes the subtree, logs that, and keeps it for
+ * {@code mds_cap_revoke_eviction_timeout}. If a client blocks a return for 15 s, the rank serves the subtree to all
+ * other clients again, and tries once more when that client has answered or is evicted. That client gets no caps in the
+ * subtree until it has returned, and is evicted if it blocks the second attempt for its session timeout. A rank that
+ * has no message from the other rank for 5 s begins no migration, and cancels one that is still waiting for clients.
+ *
+ * <p>Requests in the subtree wait while the exporter writes a checkpoint and scans its cache, and the importer scans
+ * all files that await their backtrace or purging. The kernel's client does not say which of its idle files are open,
+ * so all its caps move.
  */
 final class SubtreeMigrator {
     /** The number of ticks after which the attributes of a subtree's root are sent again, in case they were lost. */

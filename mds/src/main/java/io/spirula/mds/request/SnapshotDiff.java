@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A client continues after the last name that it got, so only the last page may be empty. A request therefore
  * compares names until it finds a difference, in steps between which other requests run.
+ *
+ * <p>A diff reads the inodes of all entries, and needs the permission to read the directory where it is now.
  */
 record SnapshotDiff(MdsRequest request, Inode directory, long older, long newer) {
     private static final int STEP_NAMES = 1024;

@@ -25,7 +25,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Handles the requests on the directory {@code .snap}: mksnap, rmsnap, renamesnap and lssnap. */
+/**
+ * Handles the requests on the directory {@code .snap}: mksnap, rmsnap, renamesnap and lssnap.
+ *
+ * <p>Moves and links into a directory wait while its snapshot is being taken. An operation fails with ETIMEDOUT if it
+ * has waited for subtrees or clients for twice {@code mds_cap_revoke_eviction_timeout} plus five minutes.
+ *
+ * <p>For libcephfs 18 and newer, every {@code .snap} has the time at which any snapshot of the file system was last
+ * made, renamed or removed, as far as the client has learned of that. NFS clients list it again when this time changes.
+ */
 final class SnapshotOps {
     private static final int MAX_NAME_BYTES = 240;
     private static final int MAX_METADATA_BYTES = 4096;

@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only the whole fragment shows whether a missing dentry is lost, so the first miss reads it. Its eviction leaves
  * the fingerprints of its keys. With these, unused names need no read at all, and a later loss is noticed, too.
+ *
+ * <p>Dentries take at most an eighth of the heap, and a directory is small enough below a twelfth. The fingerprints
+ * have four bytes each, and take up to a 32nd. A read of one dentry also reads a key that every fragment has, and so
+ * notices a lost object. A name that has a fingerprint but no dentry has the whole fragment read and compared again.
  */
 public final class DirectoryCache {
     private final Reactor reactor;

@@ -21,6 +21,11 @@ import org.jspecify.annotations.Nullable;
  * <p>A file with a further name in a directory that is not cached counts as part of all snapshots of
  * {@linkplain Inode#isCrossed crossed} directories since its names last changed, and an inode that a repair has
  * restored as part of all earlier snapshots. That can cost space, but never data.
+ *
+ * <p>Once a repair has placed directories or moved names, such a file counts as part of the later snapshots of any
+ * directory. Requests on the file read its directories first, unless another rank has them. A directory that is moved
+ * out of a restored one is part of all earlier snapshots, too, but its {@code .snap} shows only those of its present
+ * ancestors. A listing has no caps on the roots of realms, so a {@code stat} of such an entry takes a request.
  */
 public record SnapRealms(SnapshotTable snapshots, InodeCache cache) {
     /** The number of directories with names of one file that are examined for snapshots. */

@@ -28,6 +28,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A replay notices a lost end of the journal in two ways. The object of a segment exists before anything refers to
  * it, and the head object follows the end within {@link #HEAD_DELAY}.
+ *
+ * <p>A batch holds each changed inode once. One that is larger than a segment is written in parts, and takes effect
+ * only with its last part. A checkpoint is written for each full segment, and changes wait if the checkpoints fall 16
+ * segments behind. It deletes the objects {@code inodes.N} and {@code retained.N} that it has emptied, on the condition
+ * that no other rank has changed their version.
  */
 public final class Journal {
     private static final Duration DELAY = Duration.ofMillis(25);

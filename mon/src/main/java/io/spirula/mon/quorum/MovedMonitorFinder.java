@@ -16,6 +16,14 @@ import org.slf4j.LoggerFactory;
  * Finds the monitors that are no longer at their addresses of the monitor map. A majority is a set of names, and an
  * address only says where to send. A monitor may therefore correct addresses in its map without a quorum. The next
  * leader commits them.
+ *
+ * <p>A monitor writes its own address into every monitor map that it holds in memory, without a new epoch, and probes
+ * the addresses that the names have now, besides those of the map. The receiver of a probe or a reply takes the
+ * sender's own address from the map in it, if both have the same history and epoch. If a third monitor had that
+ * address, it gets the vacated one until it reports its own.
+ *
+ * <p>Monitors reuse each other's addresses, so a sender may take one monitor for another. An election message therefore
+ * counts only if the maps of both monitors agree on the ranks of both addresses.
  */
 final class MovedMonitorFinder {
     private static final Logger LOG = LoggerFactory.getLogger(MovedMonitorFinder.class);

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies the log entries of {@linkplain EcPartialWrites partial writes} that skipped this OSD's shard. Only the object
  * info changes.
+ *
+ * <p>If the shard lacks the info that the primary had before the write, it is outdated, and recovery replaces it. If
+ * peering finds that, the primary learns it with the next write of the PG.
  */
 public final class PartialWriteCatchUp {
     private PartialWriteCatchUp() {}

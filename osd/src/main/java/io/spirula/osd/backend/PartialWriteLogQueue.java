@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The primary's queue of unsent PG log records for shards that a {@linkplain EcPartialWrites partial write} has
  * skipped. A shard gets them before the next write that includes it, so its log has no gaps.
+ *
+ * <p>It also gets them before a scrub or a recovery needs it, or when the PG has been idle for a second. After 32
+ * writes in a row, the next one does not skip the shard.
  */
 final class PartialWriteLogQueue {
     /**

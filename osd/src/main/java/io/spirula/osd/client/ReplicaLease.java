@@ -19,6 +19,9 @@ import java.util.function.Consumer;
  * Decides, in one interval, whether a replica's copy of an object is current. The replica knows that by itself if it
  * holds a read lease, all OSDs have committed the object's last write, and its disk cannot have lost that write.
  * Otherwise it asks the primary for the object's version, and gets a lease with the answer.
+ *
+ * <p>After a restart, only an entry in the PG log or a clean scrub shows that the disk has not lost the write. The
+ * primary renews no lease while the PG has scrub errors, or the replica misses objects.
  */
 final class ReplicaLease {
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);

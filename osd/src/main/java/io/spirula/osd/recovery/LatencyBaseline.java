@@ -2,7 +2,12 @@ package io.spirula.osd.recovery;
 
 import java.time.Duration;
 
-/** Estimates the latency that one kind of request has without recovery, and derives the targets for recovery. */
+/**
+ * Estimates the latency that one kind of request has without recovery, and derives the targets for recovery.
+ *
+ * <p>Clients' requests and the writes from primaries have a baseline each. For the median's target, it falls at once,
+ * but needs two minutes to double. Otherwise the delay that other OSDs' recovery causes would soon count as usual.
+ */
 final class LatencyBaseline {
     /** The latency above which a request is ignored: it has waited for something other than a disk, such as peering. */
     private static final long SAMPLE_NANOS_MAX = Duration.ofSeconds(1).toNanos();

@@ -7,6 +7,10 @@ package io.spirula.osd.store.journal;
  * <p>The number of writes that clients have in flight is estimated as the transactions in a commit plus those that
  * arrive during it. The next commit waits until most of that number are queued. So a client with one or two writes in
  * flight never waits. Only one thread at a time may use an instance.
+ *
+ * <p>The wait ends at the latest when the disk has been idle four times as long as a commit takes, or for
+ * {@code osd_commit_delay_max}. The reactor could save some CPU time by committing itself, but then reads would wait
+ * for the disk.
  */
 public final class CommitPacing {
     /** The share of the transactions in flight for which a commit waits. Waiting for all would idle the clients. */

@@ -21,6 +21,10 @@ import java.util.concurrent.Executor;
  * <p>A transaction may destroy the device's old contents, by a write in place or by the reuse of its freed blocks, only
  * once it has <i>settled</i>: it is durable, so no crash returns to the old contents, and all reads that began before
  * it have ended. Transactions settle in their order.
+ *
+ * <p>Deferred writes are flushed in the order of their addresses. A sync of the journal has to wait for the blocks that
+ * the disk is writing. So a lightly loaded store writes few blocks at a time, and then lets the disk rest until 1 MiB
+ * has gathered or a second has passed, at most. With 16 MiB in the buffer, further writes wait.
  */
 public final class DeferredWriteBack {
     /**

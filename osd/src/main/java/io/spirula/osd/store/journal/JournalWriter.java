@@ -15,6 +15,10 @@ import java.util.ArrayDeque;
  * <p>A file is overwritten only when no replay needs it any more: the deferred writes of its records are durable on the
  * data device, and after that the database has been flushed with a later {@link ReplayCheckpoint}. If the write-back is
  * late, the other file grows instead, so a commit never waits for the reactor.
+ *
+ * <p>A file is full at 64 MiB, or up to 128 MiB with a large {@code osd_memory_target}, or at a 64th of its disk if
+ * that is less. Until a file has been full, zeros are written 1 MiB ahead of the records. A store that has received as
+ * much large data as a file holds writes all zeros when it is next idle.
  */
 public final class JournalWriter {
     /**

@@ -12,6 +12,10 @@ import org.jspecify.annotations.Nullable;
  * The parts of clients' omaps that are known to hold only deleted keys, so that scans can seek past them. They come
  * from {@linkplain KeyGapSearch searches}, and from removals of ranges, whose keys RocksDB would step over in its
  * memtables without counting them. Only the reactor may call the methods.
+ *
+ * <p>A scan on the reactor starts a search after 256 deleted keys in a row. A gap is split when a key is written into
+ * it. Very long runs do not last: a scan that skips 65,536 entries of the memtable has it flushed, and a table file
+ * with 16,384 deletions among 18,432 consecutive keys is compacted at once.
  */
 final class OmapGaps {
     private static final long MAX_BYTES = 4 << 20;

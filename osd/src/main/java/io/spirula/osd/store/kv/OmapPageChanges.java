@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * many entries. A large batch whose keys sort after all existing pages is stored as new pages, which needs no read. Any
  * other change first unpacks the affected pages into individual entries. So each entry is written at most twice, and
  * pages leave no garbage.
+ *
+ * <p>The number of an omap's pages is limited, because one request can change them all.
  */
 public final class OmapPageChanges {
     /** The target size of an omap page in bytes. */
