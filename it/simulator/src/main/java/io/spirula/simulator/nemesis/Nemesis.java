@@ -13,7 +13,7 @@ import java.util.random.RandomGenerator;
 public record Nemesis(String name, ReplicaImpact kind, int weight, FaultInjector fault) {
     /**
      * The effect of a fault on the replicas, which determines the faults that it can be combined with without data
-     * loss. docs/internals/fault-model.md has the rules.
+     * loss. docs/internals/peering.md#the-fault-model has the rules.
      */
     public enum ReplicaImpact {
         /** A transient fault that leaves durable data intact, but may keep an OSD from taking part in writes. */

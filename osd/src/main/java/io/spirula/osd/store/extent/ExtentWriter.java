@@ -18,11 +18,6 @@ import org.jspecify.annotations.Nullable;
  * Writes whole blocks of one object, and allocates their device space. A small overwrite is done in place, so that
  * objects do not fragment as they age. Other data goes to free blocks: as a direct write if it is large, and otherwise
  * as a deferred write next to its neighbors.
- *
- * <p>A small write to a hole or a shared block of a large object takes the device block next to that of a neighboring
- * block of the object. If that is not free, it takes one block in a new <i>home</i>: 256 KiB of free space, whose other
- * blocks stay free for later neighbors. Homes have regions of their own, which other writes use last. So an image that
- * small writes fill, or overwrite after a snapshot, can still be read with few requests.
  */
 record ExtentWriter(TransactionDataChanges changes, Onode onode, long pool, CompressionPolicy compression) {
     /**
