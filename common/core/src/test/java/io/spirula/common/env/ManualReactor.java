@@ -7,6 +7,8 @@ import java.util.PriorityQueue;
 
 /** A reactor with simulated time, which a test advances explicitly. */
 public final class ManualReactor implements Reactor {
+    private static final Instant START = Instant.parse("2026-01-02T03:04:05Z");
+
     private record Due(long nanos, long order, Runnable task) implements Comparable<Due> {
         @Override
         public int compareTo(Due o) {
@@ -36,7 +38,7 @@ public final class ManualReactor implements Reactor {
         return new Clock() {
             @Override
             public Instant now() {
-                return Instant.parse("2026-01-02T03:04:05Z").plusNanos(nanos);
+                return START.plusNanos(nanos);
             }
 
             @Override
