@@ -1,5 +1,6 @@
 package io.spirula.simulator;
 
+import io.spirula.common.admin.ReportedCephVersion;
 import io.spirula.common.config.Config;
 import io.spirula.common.kms.WrappingKey;
 import io.spirula.common.maps.mon.MonMap;
@@ -22,6 +23,7 @@ import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +50,7 @@ public final class SimMonitor {
     private @Nullable Config managerConfig;
     private @Nullable FollowedAddresses followed;
     private Runnable afterWrite = () -> {};
+    private String release = "";
     private boolean toleratesManagerFailures;
 
     /**
@@ -103,7 +106,15 @@ public final class SimMonitor {
         };
     }
 
+    /** Makes the monitor report a release of Spirula from its next start on. */
+    public void reportRelease(String version) {
+        release = version;
+    }
+
     private MonDaemon run() {
+        Map<String, String> metadata = release.isEmpty()
+                ? Map.of("hostname", host.name())
+                : new TreeMap<>(Map.of("hostname", host.name(), ReportedCephVersion.SPIRULA_VERSION_KEY, release));
         var env = new MonDaemon.Env(
                 host,
                 random,
@@ -111,7 +122,7 @@ public final class SimMonitor {
                 this::commit,
                 network.messengers(host),
                 blueprint.config(new EntityName(EntityType.MON, name())),
-                Map.of("hostname", host.name()),
+                metadata,
                 this::createManager);
         MonDaemon started = new MonDaemon(name(), env, followed);
         host.execute(started::start);

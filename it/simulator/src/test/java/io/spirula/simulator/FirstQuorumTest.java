@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests monitors that an orchestrator starts. Each knows its own name, and the addresses of all monitors in any order.
@@ -63,6 +64,30 @@ class FirstQuorumTest {
                             : MonInfo.unnamed(known.size(), EntityAddrs.of(host)));
         }
         return MonMap.of(blueprint.fsid(), 0, now, known);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void aMonitorOfRelease01StaysOutOfTheQuorumUntilItIsUpgraded(int rank) {
+        make(rank, "");
+        awaitQuorumOf(3);
+        SimMonitor old = monitors.get(rank);
+        SimMonitor other = monitors.get((rank + 1) % 3);
+        old.crash();
+        old.reportRelease("0.1.0");
+        old.restart();
+        simulation.runFor(PATIENCE);
+        int epoch = other.daemon().quorum().electionEpoch();
+
+        simulation.runFor(PATIENCE);
+
+        assertThat(old.daemon().quorum().quorum()).isEmpty();
+        assertThat(other.daemon().quorum().quorum()).hasSize(2);
+        assertThat(other.daemon().quorum().electionEpoch()).isEqualTo(epoch);
+        old.crash();
+        old.reportRelease("0.2.0");
+        old.restart();
+        awaitQuorumOf(3);
     }
 
     private void awaitQuorumOf(int members) {

@@ -8,6 +8,7 @@ import io.spirula.common.message.Message;
 import io.spirula.common.message.quorum.MonElection;
 import io.spirula.common.message.quorum.MonFeatures;
 import io.spirula.common.timer.SingleTaskTimer;
+import io.spirula.mon.service.DaemonMetadata;
 import io.spirula.mon.store.AsyncStoreCommitter;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
@@ -15,6 +16,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -71,6 +73,10 @@ public final class Elector {
     private final ArrayDeque<ElectionEvent> queue = new ArrayDeque<>();
     private final SortedMap<Integer, Map<String, String>> peerMetadata = new TreeMap<>();
     private final SortedMap<Integer, MonFeatures> peerFeatures = new TreeMap<>();
+
+    /** The names of the monitors whose release is too old. They get no proposals, which would end their own quorum. */
+    private final Set<String> refused = new TreeSet<>();
+
     private final SingleTaskTimer timer;
     private boolean persisting;
     private boolean busy;
@@ -130,6 +136,14 @@ public final class Elector {
     }
 
     public void receive(int from, MonElection m) {
+        String refusal = DaemonMetadata.refusal(m.metadata());
+        if (refusal != null) {
+            if (refused.add(nameOf(from))) {
+                LOG.error("mon.{} may not join a quorum with this monitor: {}", nameOf(from), refusal);
+            }
+            return;
+        }
+        refused.remove(nameOf(from));
         connectivity.learn(m.scoring());
         peerFeatures.put(from, m.monFeatures());
         switch (m.op()) {
@@ -205,11 +219,15 @@ public final class Elector {
         }
     }
 
+    private String nameOf(int rank) {
+        return map.get().ranks().get(rank);
+    }
+
     private void propose(int epoch) {
         Electorate us = electorate.get();
         MonElection proposal = message(MonElection.PROPOSE, epoch, List.of());
         for (int rank = 0; rank < us.size(); rank++) {
-            if (rank != us.rank()) {
+            if (rank != us.rank() && !refused.contains(nameOf(rank))) {
                 network.tryNow(rank);
                 network.send(rank, proposal);
             }

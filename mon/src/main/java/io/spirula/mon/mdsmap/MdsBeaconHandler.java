@@ -11,22 +11,30 @@ import io.spirula.common.message.mon.MdsLoadTargets;
 import io.spirula.common.message.mon.MdsMapMessage;
 import io.spirula.common.monclient.ClusterLog;
 import io.spirula.common.msgr.Features;
+import io.spirula.common.store.LruMap;
 import io.spirula.common.types.Uuid;
+import io.spirula.mon.service.DaemonMetadata;
 import io.spirula.mon.service.PaxosProposalQueue;
 import io.spirula.mon.session.MonSession;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 
 /** Handles the beacons of metadata servers, on the leader. Ceph: MDSMonitor::preprocess_beacon and prepare_beacon. */
 public final class MdsBeaconHandler {
     /** The map that tells a daemon that it has been removed. It is newer than any map that the daemon has. */
     private static final MdsMap REMOVED = MdsMap.EMPTY.with(b -> b.epoch = Integer.MAX_VALUE);
 
+    private static final int REFUSALS_MAX = 1000;
+
     private final MdsmapService service;
     private final PaxosProposalQueue proposals;
     private final MdsRankAssigner ranks;
     private final ClusterLog log;
     private final Uuid fsid;
+
+    /** The names of the daemons whose refusal has been logged. They repeat their beacon every few seconds. */
+    private final Map<String, Boolean> refused = new LruMap<>(REFUSALS_MAX);
 
     public MdsBeaconHandler(
             MdsmapService service, PaxosProposalQueue proposals, MdsRankAssigner ranks, ClusterLog log, Uuid fsid) {
@@ -69,7 +77,18 @@ public final class MdsBeaconHandler {
 
     private void handle(MonSession session, MdsBeacon m) {
         MdsInfo daemon = service.pending().daemons().get(m.gid());
-        if (daemon == null && m.state() == MdsState.BOOT) {
+        String refusal = DaemonMetadata.refusal(daemon == null ? m.metadata() : service.metadata(m.gid()));
+        if (refusal != null) {
+            if (refused.put(m.name(), true) == null) {
+                log.warn("mds." + m.name() + " may not run: " + refusal);
+            }
+            if (daemon == null) {
+                session.finished();
+                return;
+            }
+            service.fail(daemon);
+        } else if (daemon == null && m.state() == MdsState.BOOT) {
+            refused.remove(m.name());
             boot(session, m);
         } else if (daemon != null && daemon.stateSeq() > m.seq()) {
             session.finished();

@@ -13,6 +13,7 @@ import io.spirula.mon.failure.OsdBootChanges;
 import io.spirula.mon.failure.OsdFailureSettings;
 import io.spirula.mon.failure.OsdMarkPolicy;
 import io.spirula.mon.log.LogService;
+import io.spirula.mon.service.DaemonMetadata;
 import io.spirula.mon.service.PaxosProposalQueue;
 import io.spirula.mon.session.MonSession;
 import java.util.HashMap;
@@ -115,7 +116,7 @@ final class OsdBootHandler {
         }
         boolean known = row.uuid().isZero() || row.uuid().equals(superblock.osdFsid());
         return known
-                ? null
+                ? DaemonMetadata.refusal(m.metadata())
                 : "it is " + superblock.osdFsid() + ", and the map has it as " + row.uuid()
                         + ": if its store was made anew, run 'ceph osd destroy " + osd
                         + "' as docs/operate/repair.md shows";

@@ -22,6 +22,7 @@ import io.spirula.mon.failure.OsdMarkPolicy;
 import io.spirula.mon.failure.UnreachableOsds;
 import io.spirula.mon.failure.WallAndMonotonicTime;
 import io.spirula.mon.log.LogService;
+import io.spirula.mon.service.DaemonMetadata;
 import io.spirula.mon.service.PaxosProposalQueue;
 import io.spirula.mon.session.MonSession;
 import java.time.Duration;
@@ -48,6 +49,7 @@ final class OsdFailureHandler {
     private final OsdFailureReports reports = new OsdFailureReports();
     private final DownOutTracker down = new DownOutTracker();
     private final OsdBeaconTracker beacons = new OsdBeaconTracker();
+    private boolean hasCheckedReleases;
 
     OsdFailureHandler(OsdmapService osdmap, PaxosProposalQueue proposals, LogService log, Clock clock, Config config) {
         this.osdmap = osdmap;
@@ -63,6 +65,7 @@ final class OsdFailureHandler {
     }
 
     void begin() {
+        hasCheckedReleases = false;
         reports.forgetAll();
         unreachable.begin(clock.nanoTime());
         beacons.begin(clock.nanoTime());
@@ -205,6 +208,10 @@ final class OsdFailureHandler {
     }
 
     void tick() {
+        if (!hasCheckedReleases) {
+            hasCheckedReleases = true;
+            markDownOldReleases();
+        }
         OsdFailureSettings settings = OsdFailureSettings.of(config);
         WallAndMonotonicTime now = WallAndMonotonicTime.of(clock);
         for (OsdBeaconTracker.MarkDownDecision v :
@@ -222,6 +229,19 @@ final class OsdFailureHandler {
         OsdMap map = osdmap.pendingMapForPeering();
         expire(map.blocklist(), OsdMapIncremental.Builder::unblock);
         expire(map.rangeBlocklist(), OsdMapIncremental.Builder::unblockRange);
+    }
+
+    /** Marks down the OSDs that a monitor of an earlier release has let boot, and that this one would refuse. */
+    private void markDownOldReleases() {
+        OsdMap map = osdmap.map();
+        for (int osd = 0; osd < map.maxOsd(); osd++) {
+            if (map.isUp(osd)
+                    && DaemonMetadata.refusal(osdmap.storedMetadata(osd)) != null
+                    && osdmap.pendingMapFor(osd).isUp(osd)) {
+                log.info("osd." + osd + " marked down, because it has booted with release 0.1");
+                markDown(osd, map, 0);
+            }
+        }
     }
 
     /** Returns the decisions that one tick carries out. The next tick makes the others again. */

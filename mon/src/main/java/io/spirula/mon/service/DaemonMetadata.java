@@ -2,6 +2,7 @@ package io.spirula.mon.service;
 
 import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
+import io.spirula.common.daemon.GatedFormat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
@@ -21,6 +22,15 @@ public final class DaemonMetadata {
 
     public static Map<String, String> decode(@Nullable Bytes stored) {
         return stored == null ? Map.of() : new Decoder(stored).map(Decoder::string, Decoder::string);
+    }
+
+    /** Returns why a daemon with this metadata may not take part in the cluster, or null if it may. */
+    public static @Nullable String refusal(Map<String, String> metadata) {
+        return GatedFormat.RELEASE_0_2
+                        .waitsFor(Map.of("", GatedFormat.levelIn(metadata)))
+                        .isEmpty()
+                ? null
+                : "it runs release 0.1: " + GatedFormat.WAY_FROM_0_1;
     }
 
     /** Returns the number of daemons for each value of a property. */

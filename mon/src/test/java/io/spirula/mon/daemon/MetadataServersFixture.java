@@ -77,7 +77,7 @@ public abstract class MetadataServersFixture<M extends TestMonitor> extends Moni
                             name,
                             name.startsWith("spirula") ? MdsCompat.ALL.plus(MdsCompat.SPIRULA) : MdsCompat.ALL,
                             health,
-                            Map.of("hostname", "here"),
+                            name.startsWith("old") ? Map.of("spirula_version", "0.1.0") : Map.of("hostname", "here"),
                             Elector.FEATURES,
                             prefers));
             mon.pass(Duration.ofMillis(10));
