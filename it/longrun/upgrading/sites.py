@@ -1,4 +1,4 @@
-"""The cluster east on three hosts and the cluster west on a fourth one, as the guides of release 0.1 install them."""
+"""The cluster east on three hosts and the cluster west on a fourth one, installed with the last release."""
 import base64
 import os
 import re
@@ -95,8 +95,9 @@ def install(host, package):
 
 
 def create_gateway(cluster, host):
-    name, caps = f"client.rgw.{host.name}", ["mon", "allow rw", "osd", "allow rwx", "mgr", "allow rw"]
-    host.run("install", "-o", "ceph", "-m", "600", "/dev/null", keyring := f"/etc/ceph/ceph.{name}.keyring")
+    name = f"client.rgw.{host.name}"
+    caps = [word for kind in ("mon", "osd", "mgr") for word in (kind, "profile rgw")]
+    host.run("install", "-o", "ceph-rgw", "-m", "600", "/dev/null", keyring := f"/etc/ceph/ceph.{name}.keyring")
     host.append(keyring, cluster.command("auth get-or-create", entity=name, caps=caps))
     host.run("systemctl", "enable", "--now", f"ceph-radosgw@rgw.{host.name}")
     until(f"the gateway of {host.name} listens", lambda: listens(S3_PORT, host.address), PATIENCE)

@@ -9,7 +9,7 @@ from harness.processes import attempt, run, spawn
 
 from soaking.lab import PATIENCE, PROGRAM
 
-STEPS = ["halfway", "resume", "halfway_back", "back", "again", "finalize", "refusals", "second_zone"]
+STEPS = ["halfway", "resume", "halfway_back", "back", "again", "refusals", "second_zone"]
 OPERATIONS = 40
 
 
@@ -58,38 +58,28 @@ class Steps:
     def again(self):
         return self.upgrade(self.east, self.new)
 
-    def finalize(self):
-        return self.east.spirula("upgrade", "--finalize").splitlines()[-1]
-
     def refusals(self):
-        """Tries to go back after the finalization."""
+        """Tries to go back without spirula upgrade, which alone can ask the cluster."""
         host, before = self.east.hosts[0], self.sites.lab.processes()
         file = host.copy(self.old.file)
-        host.run("dpkg-deb", "--extract", file, "/root/old")
         for command in (
-            ["spirula", "upgrade", file],
-            ["/root/old/usr/lib/spirula/bin/spirula", "upgrade", file],
             ["dpkg", "--install", file],
             ["apt-get", "install", "--yes", "--allow-downgrades", file],
         ):
             text = self.refusal(host, *command)
             expect(self.old.version in text and self.new.version in text, f"{command} names no versions: {text}")
-        text = self.refusal(host, "/root/old/usr/lib/spirula/bin/radosgw-admin", "user", "list")
-        expect("newer release" in text, f"the old radosgw-admin fails with {text}")
         expect(self.sites.lab.processes() == before, "a daemon has restarted")
         self.expect_versions(self.east, [self.new] * 3)
-        return "both versions of spirula upgrade, dpkg, apt and the old radosgw-admin refuse"
+        return "dpkg and apt refuse"
 
     def second_zone(self):
-        """Upgrades the cluster of one host, and waits until both zones have replaced the master key by a key ring."""
+        """Upgrades the cluster of one host, and rotates the keys of both zones."""
         west = self.sites.west
         text = self.upgrade(west, self.new, "--interrupt-clients")
         self.load.await_operations(OPERATIONS)
-        west.spirula("upgrade", "--finalize")
-        self.load.await_operations(OPERATIONS)
         self.sites.zones.east.admin("keyring", "rotate")
         self.sites.zones.east.admin("ownership", "set", "--object-owner=bucket-owner")
-        return f"{text}; the zone is finalized, and the keys are rotated"
+        return f"{text}; the keys are rotated"
 
     def mix(self, package, other):
         """Kills the command after the first host. Each version then leads the monitors and serves the files in turn."""

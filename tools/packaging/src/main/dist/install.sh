@@ -62,7 +62,8 @@ version=$(field Version "$source/share/system/release") present=$(field Version 
 if [ -n "$present" ] && [ -z "${SPIRULA_SKIP_VERSION_CHECK-}" ]; then
   oldest=$(field Spirula-Upgrades-From "$source/share/system/release")
   ! is_older "$present" "$oldest" ||
-    fail "version $version can't work with version $present, so nothing was changed: upgrade to $oldest first"
+    fail "version $version can't work with version $present, so nothing was changed: upgrade to $oldest first," \
+      "or stop the daemons on all hosts and set SPIRULA_SKIP_VERSION_CHECK=1"
   ! is_older "$version" "$(echo "$present" | cut -d. -f1,2)" ||
     fail "version $version may be unable to read the data of version $present, so nothing was changed:" \
       "if the changelog of $present allows going back, set SPIRULA_SKIP_VERSION_CHECK=1"

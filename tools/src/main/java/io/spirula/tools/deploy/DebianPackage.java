@@ -9,20 +9,14 @@ import java.util.stream.Stream;
 /**
  * A Debian package of Spirula.
  *
- * @param upgradesFrom the oldest version whose data this version reads, and beside whose daemons it runs
+ * @param upgradesFrom the oldest version beside whose daemons this version runs
  * @param formats the OSD store formats that this version can open, in ascending order
- * @param gatewayFormat the newest format of the S3 gateway's store that this version can open
  * @param architecture Debian's name for the kind of processor, such as amd64
  * @param neededKib the space for a copy of the package and for its files
  */
 record DebianPackage(
-        Path file,
-        Version version,
-        Version upgradesFrom,
-        List<Integer> formats,
-        Version gatewayFormat,
-        String architecture,
-        long neededKib) {
+        Path file, Version version, Version upgradesFrom, List<Integer> formats, String architecture, long neededKib) {
+
     /**
      * Reads the control fields of a package file.
      *
@@ -34,19 +28,18 @@ record DebianPackage(
         }
         Host.ScriptResult fields =
                 local.run(HostScript.DESCRIBE_PACKAGE.with(file.toAbsolutePath().toString()));
-        if (!fields.isOk() || !fields.out().matches("spirula \\S+ \\S+( [0-9]{1,9})+;[^;\\s]*;[\\w-]+;[0-9]{1,12}")) {
+        if (!fields.isOk() || !fields.out().matches("spirula \\S+ \\S+( [0-9]{1,9})+;[\\w-]+;[0-9]{1,12}")) {
             throw new DeployException(file + " is not a package of Spirula 0.1.0 or later: "
                     + (fields.isOk() ? fields.out() : fields.error()));
         }
-        String[] parts = fields.out().split(";", 4);
+        String[] parts = fields.out().split(";", 3);
         String[] words = parts[0].split(" ");
         return new DebianPackage(
                 file,
                 VersionRules.parse(words[1], file.toString()),
                 VersionRules.parse(words[2], file.toString()),
                 Stream.of(words).skip(3).map(Integer::valueOf).toList(),
-                VersionRules.parse(parts[1].isEmpty() ? "0.1" : parts[1], file.toString()),
-                parts[2],
-                file.toFile().length() / 1024 + Long.parseLong(parts[3]));
+                parts[1],
+                file.toFile().length() / 1024 + Long.parseLong(parts[2]));
     }
 }

@@ -74,10 +74,7 @@ record GatewayCommands(Deployment deployment) {
         Host host = deployment.member(name);
         String id = "rgw." + name;
         EntityName entity = EntityName.client(id);
-        if (!deployment.hasKey(entity.toString())) {
-            // Older daemons grant nothing for the 'profile rgw' of a new key.
-            new VersionRules(deployment).requireEverywhere("0.2", "a new gateway");
-        }
+
         String[] files = Stream.concat(
                         Stream.of(id), Frontend.files(frontend.certificate, frontend.privateKey).stream())
                 .toArray(String[]::new);
@@ -113,19 +110,13 @@ record GatewayCommands(Deployment deployment) {
 
     /** Returns null once the manager lists a host's gateway as up. Only from then on would health report its loss. */
     private @Nullable String whyUnwatched(String name) {
-        try {
-            return deployment
-                            .cluster()
-                            .run("rgw gateway ls")
-                            .valueStream()
-                            .anyMatch(ofHost(name)
-                                    .and(gateway -> gateway.path("up").asBoolean()))
-                    ? null
-                    : "it has not reported to the manager";
-        } catch (DeployException e) { // The manager of release 0.1 keeps no list.
-            deployment.out().println("warning: health may not watch rgw." + name + ": " + e.getMessage());
-            return null;
-        }
+        return deployment
+                        .cluster()
+                        .run("rgw gateway ls")
+                        .valueStream()
+                        .anyMatch(ofHost(name).and(gateway -> gateway.path("up").asBoolean()))
+                ? null
+                : "it has not reported to the manager";
     }
 
     private static Predicate<JsonNode> ofHost(String name) {
@@ -193,7 +184,7 @@ record GatewayCommands(Deployment deployment) {
                             .run(
                                     "rgw gateway rm",
                                     Map.of("name", gateway.path("name").asText())));
-        } catch (DeployException e) { // The manager of release 0.1 keeps no list.
+        } catch (DeployException e) { // A gateway can be removed while no manager runs.
             deployment.out().println("warning: 'ceph rgw gateway ls' may still list " + id + ": " + e.getMessage());
         }
     }

@@ -243,16 +243,10 @@ record Maintenance(Deployment deployment, String name, Duration timeout) {
 
     /** Returns the names of the running S3 gateways of one host, or with null of all. */
     private List<String> gateways(@Nullable String host) {
-        JsonNode all;
-        try {
-            all = deployment.cluster().run("rgw gateway ls");
-        } catch (DeployException e) {
-            if (String.valueOf(e.getMessage()).endsWith("command not known")) {
-                return List.of(); // The manager of release 0.1 does not know the gateways.
-            }
-            throw e;
-        }
-        return all.valueStream()
+        return deployment
+                .cluster()
+                .run("rgw gateway ls")
+                .valueStream()
                 .filter(gateway -> gateway.path("up").asBoolean()
                         && (host == null || shortName(gateway.path("host")).equals(host)))
                 .map(gateway -> gateway.path("name")

@@ -53,7 +53,6 @@ record RollingUpgrade(Deployment deployment, Duration timeout, boolean interrupt
         requireTurn.run();
         deployment.out().println("all hosts have version " + release.version());
         rules.reportOthersThan(release.version());
-        new GatewayUpgrade(deployment).remind();
     }
 
     /** Refuses to begin while a host that this command cannot upgrade runs another version, or is down. */

@@ -306,7 +306,7 @@ public final class Spirula {
                     Path file,
             @Option(
                             names = "--finalize",
-                            description = "Switch to the installed release's formats. There is no way back.")
+                            description = "Do nothing: the S3 gateways finalize an upgrade when they start.")
                     boolean finalizes,
             @Option(
                             names = "--wait",
@@ -321,10 +321,7 @@ public final class Spirula {
             throw new DeployException("upgrade needs either PACKAGE.deb or --finalize");
         }
         if (file == null) {
-            on(options, deployment -> {
-                new GatewayUpgrade(deployment).finish();
-                return 0;
-            });
+            out.println("nothing to do: an S3 gateway of this release finalizes the upgrade when it starts");
             return;
         }
         Duration patience = ConfigValueParser.span("--wait", wait);
@@ -375,7 +372,6 @@ public final class Spirula {
                         .onlyServers()
                         .forEach(name -> out.println(name + ": not examined; run 'spirula doctor --here' there"));
                 overview.centralOptions();
-                new GatewayUpgrade(deployment).remind();
             }
             return Math.max(Math.max(code, ClusterComparison.print(deployment)), printProtection(deployment));
         });

@@ -1,8 +1,6 @@
 package io.spirula.tools.deploy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.env.LogRateLimiter;
-import io.spirula.common.format.ShellWords;
 import java.lang.module.ModuleDescriptor.Version;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,11 +19,6 @@ import java.util.stream.Stream;
  */
 record VersionRules(Deployment deployment) {
     private static final int NAMES_SHOWN = 5;
-    private static final Pattern RGW_PROFILE = Pattern.compile("\\bprofile[\\s=]+rgw\\b");
-    /** The settings with which a gateway of release 0.1 would not start, or would store plain text. */
-    private static final Pattern NEW_ENCRYPTION =
-            Pattern.compile("rgw_crypt_(s3_kms_backend=vault|vault_addr=.+|encrypt_all=(?!none$).+)");
-
     private static final Pattern VERSION = Pattern.compile("\\d{1,9}(\\.\\d{1,9}){0,3}([-~][A-Za-z0-9.]{1,40}){0,3}");
 
     /**
@@ -65,7 +58,8 @@ record VersionRules(Deployment deployment) {
             throw refusal(
                     "version " + target + " can't work with version "
                             + describe(oldest, present.firstEntry().getValue()),
-                    "it needs " + release.upgradesFrom() + " or later everywhere");
+                    "it needs " + release.upgradesFrom()
+                            + " or later everywhere, or a stop of all daemons (docs/operate/upgrade.md)");
         }
         if (present.size() > 1 && !present.containsKey(target)) {
             throw refusal(
@@ -74,51 +68,9 @@ record VersionRules(Deployment deployment) {
         }
         if (target.compareTo(present.lastKey()) < 0) {
             Version current = present.lastKey();
-            new GatewayUpgrade(deployment).admitDowngrade(release, current);
-            if (release.gatewayFormat().equals(Version.parse("0.1"))) {
-                admitFirstRelease(target, current);
-            }
             admitDowngrade(target, current, hosts.values());
             String script = HostScript.ADMIT_DOWNGRADE.with(target.toString());
             hosts.keySet().forEach(name -> deployment.run(deployment.host(name), name, "accept " + target, script));
-        }
-    }
-
-    /** Checks that the cluster uses none of the features without which a daemon of release 0.1 would not work. */
-    private void admitFirstRelease(Version target, Version current) {
-        List<String> encrypted = new EncryptionDiagnosis(deployment).encryptedDaemons();
-        if (!encrypted.isEmpty()) {
-            throw refusal(
-                    "version " + target + " can't decrypt " + String.join(", ", encrypted) + " of version " + current,
-                    "see docs/operate/encrypted-disks.md");
-        }
-        List<String> narrowKeys = deployment
-                .cluster()
-                .run("auth ls")
-                .path("auth_dump")
-                .valueStream()
-                .filter(key -> key.path("caps")
-                        .valueStream()
-                        .anyMatch(cap -> RGW_PROFILE.matcher(cap.asText()).find()))
-                .map(key -> key.path("entity").asText())
-                .toList();
-        if (!narrowKeys.isEmpty()) {
-            throw refusal(
-                    "version " + target + " lacks the 'profile rgw' of version " + current
-                            + ", which is in the caps of " + String.join(", ", narrowKeys),
-                    "remove those gateways with 'spirula remove-gateway', and add them again afterwards");
-        }
-        for (JsonNode option : deployment.cluster().run("config dump")) {
-            String setting =
-                    option.path("name").asText() + "=" + option.path("value").asText();
-            if (NEW_ENCRYPTION.matcher(setting).matches()) {
-                throw refusal(
-                        "version " + target + " lacks the option "
-                                + option.path("name").asText() + " of version " + current,
-                        "remove it with 'ceph config rm "
-                                + ShellWords.quoted(option.path("section").asText()) + " "
-                                + option.path("name").asText() + "'");
-            }
         }
     }
 
@@ -154,21 +106,6 @@ record VersionRules(Deployment deployment) {
             throw refusal(
                     name + " has version " + installed.version() + " and the cluster has " + describe(monitors),
                     "install " + monitors.lastKey() + " there");
-        }
-    }
-
-    /**
-     * Checks that no running daemon is older than a release.
-     *
-     * @param what the subject of the message, such as "a new gateway"
-     */
-    void requireEverywhere(String release, String what) {
-        SortedMap<Version, List<String>> older =
-                RunningVersions.ofAll(deployment).headMap(Version.parse(release + "-0"));
-        if (!older.isEmpty()) {
-            throw refusal(
-                    what + " needs release " + release + ", and daemons run " + describe(older),
-                    "finish the upgrade first");
         }
     }
 

@@ -20,8 +20,7 @@ class ClusterOfServersTest {
     void theUpgradeAndTheStatusAreRefusedWithWhatToDoInstead() {
         Map<String, String> before = Map.copyOf(cluster.keys);
         assertThatThrownBy(this::upgrade).hasMessageContainingAll("h1, h2, h3", "docs/operate/upgrade.md");
-        assertThatThrownBy(new GatewayUpgrade(deployment)::finish)
-                .hasMessageContaining("'radosgw-admin upgrade finalize'");
+
         assertThatThrownBy(new StatusAndDoctorCommands(deployment, deployment.out())::status)
                 .hasMessageContainingAll("h1, h2, h3", "'ceph status'");
         assertThat(cluster.keys).isEqualTo(before);

@@ -88,7 +88,6 @@ final class FakeDeployment {
                 VersionRules.parse(version, "the package"),
                 VersionRules.parse(upgradesFrom, "the package"),
                 List.of(formats),
-                VersionRules.parse("0.1", "the package"),
                 "amd64",
                 1024);
     }
@@ -150,9 +149,7 @@ final class FakeDeployment {
             if (script.equals(HostScript.DESCRIBE_INSTALLATION.with())) {
                 return new ScriptResult(0, installations.getOrDefault(address, "1 installed"), "");
             }
-            if (script.equals(HostScript.GATEWAY_UPGRADE.with("finalize"))) {
-                changes.add("finalize on " + address);
-            }
+
             if (script.contains("dpkg --force-confold --install")) {
                 changes.add("install on " + address);
                 afterInstallation.run();

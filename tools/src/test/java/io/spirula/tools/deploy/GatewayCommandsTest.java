@@ -36,19 +36,6 @@ class GatewayCommandsTest {
     }
 
     @Test
-    void aNewGatewayWaitsForTheDaemonsThatDoNotKnowItsProfile() {
-        fake.answers.put("auth get-or-create-key", "{\"key\": \"AQAAAAAAAAAAABAAAAAAAAAAAAAAAAAAAAAAAA==\"}");
-        fake.answers.put("rgw gateway ls", "[{\"name\": \"rgw.h2\", \"up\": true}]");
-        fake.answers.put("mon metadata", "[{\"name\": \"h3\", \"spirula_version\": \"0.1.0\"}]");
-        Frontend frontend = new Frontend(8000, null, null);
-        assertThatThrownBy(() -> gateways.add("h2", frontend)).hasMessageContainingAll("0.2", "0.1.0 (mon.h3)");
-        assertThat(fake.changes).isEmpty();
-
-        fake.answers.put("mon metadata", "[{\"name\": \"h3\", \"spirula_version\": \"0.2.0-rc1\"}]");
-        gateways.add("h2", frontend);
-    }
-
-    @Test
     void aPortThatCephConfWouldOverrideIsRefused() {
         hosts.answers.put(HostScript.CHECK_GATEWAY, (_, _) -> "beast port=80");
 

@@ -176,19 +176,6 @@ class HostScriptTest {
     }
 
     @Test
-    void theDaemonsStopBeforeAnInterruptedInstallationIsRepeated() {
-        String standIns = "PATH=%s:$PATH\ndpkg() { true; }\nrm() { true; }\n".formatted(directory);
-        for (String status : List.of("installed", "half-installed", "unpacked")) {
-            local.run("cd %s; echo echo %s > dpkg-query; chmod +x dpkg-query".formatted(directory, status));
-
-            String output = runBelowTheDirectory(standIns + HostScript.INSTALL_PACKAGE.with("new.deb"))
-                    .out();
-
-            assertThat(output.contains("systemctl stop ceph.target")).as(status).isEqualTo(!status.equals("installed"));
-        }
-    }
-
-    @Test
     void aMonitorKeepsItsWrappingKeyAndGetsItsFirstKeysFromMemory() {
         String standIn = "chown() { true; }\n";
         String script = HostCommands.firstMonitor("h1", "10.0.0.1", "file:/key", new SecureRandom(), Instant.EPOCH);
@@ -202,15 +189,6 @@ class HostScriptTest {
         assertThat(runBelowTheDirectory(script.replace("file:/key", "file:/other"))
                         .error())
                 .contains("wrapping_key is 'file:/key'");
-    }
-
-    @Test
-    void aHostWithEncryptedDisksGetsNoPackageThatCannotUnlockThem() throws IOException {
-        Files.createDirectories(directory.resolve("etc/dmcrypt/osd-1"));
-
-        assertThat(runBelowTheDirectory(HostScript.INSTALL_PACKAGE.with(directory + "/none.deb"))
-                        .error())
-                .contains("cannot unlock");
     }
 
     /** Runs a script with its paths below the test's directory. Stand-ins replace the programs that need root. */
@@ -334,17 +312,5 @@ class HostScriptTest {
         assertThat(runBelowTheDirectory("export SPIRULA_WRAPPING_KEY=file:/key\n" + script)
                         .out())
                 .contains("--mkfs ");
-    }
-
-    @Test
-    void onlyAPendingFinalizationOpensTheGateway() {
-        String script = "query() { echo Spirula-Gateway-Format:; }; admin() { echo \"$2 ($state)\"; }\n"
-                + HostScript.GATEWAY_UPGRADE
-                        .with("finalize")
-                        .replace("dpkg-", "")
-                        .replace("radosgw-", "");
-
-        assertThat(local.run("state=finalized\n" + script).out()).isEqualTo("status (finalized)");
-        assertThat(local.run("state=pending\n" + script).out()).isEqualTo("finalize (pending)");
     }
 }

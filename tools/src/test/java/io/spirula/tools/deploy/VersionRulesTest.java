@@ -1,6 +1,5 @@
 package io.spirula.tools.deploy;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -182,85 +181,8 @@ class VersionRulesTest {
 
         assertThat(release.upgradesFrom()).hasToString("5");
         assertThat(release.formats()).containsExactly(9);
-        assertThat(release.gatewayFormat()).hasToString("0.2");
+
         assertThat(installed.is(release)).isTrue();
         assertThat(installed.downgradesTo()).hasToString("6");
-    }
-
-    @Test
-    void theWayBackEndsWithTheFinalization() {
-        fake.answers.put("osd pool ls", "[\"default.rgw.meta\"]");
-        install("0.2.0 0.1.0");
-        fake.output = "format 0.2 (finalized)";
-        assertRefused(
-                () -> upgrade("0.1.0", "0.1.0"),
-                "can't open the S3 gateway's store, which has format 0.2 of version 0.2.0");
-
-        fake.output = "format 0.1 (pending)";
-        upgrade("0.1.0", "0.1.0");
-    }
-
-    @Test
-    void anUpgradeAsksForItsFinalizationWhichNeedsAllHosts() {
-        fake.answers.put("osd pool ls", "[\"default.rgw.meta\"]");
-        fake.output = "format 0.1 (pending)";
-        install("0.2.0 0.1.0", "0.1.0 0.1.0");
-        assertRefused(new GatewayUpgrade(fake.deployment)::finish, "an upgrade is unfinished");
-
-        upgrade("0.2.0", "0.1.0");
-        assertThat(fake.printed.toString(UTF_8)).endsWith("run 'spirula upgrade --finalize'\n");
-
-        install("0.2.0 0.1.0");
-        new GatewayUpgrade(fake.deployment).finish();
-        assertThat(fake.changes).endsWith("finalize on 10.0.0.1");
-    }
-
-    @Test
-    void anEncryptedMonitorBlocksTheWayBackBeforeAnyHostChanges() {
-        install("0.2.0 0.1.0");
-        fake.answers.put("mon metadata", "[{\"name\": \"h3\", \"store_wrapping_key\": \"key file 1a2b3c4d\"}]");
-
-        assertRefused(() -> upgrade("0.1.0", "0.1.0"), "version 0.1.0 can't decrypt mon.h3 of version 0.2.0");
-    }
-
-    @Test
-    void aKeyWithTheGatewaysProfileBlocksTheWayBack() {
-        install("0.2.0 0.1.0");
-        String keys = "{\"auth_dump\": [{\"entity\": \"client.rgw.h2\", \"caps\": {\"osd\": \"%s\"}}]}";
-        fake.answers.put("auth ls", keys.formatted("profile rgw"));
-        assertRefused(
-                () -> upgrade("0.1.0", "0.1.0"),
-                "version 0.1.0 lacks the 'profile rgw' of version 0.2.0, which is in the caps of client.rgw.h2");
-
-        fake.answers.put("auth ls", keys.formatted("allow rwx"));
-        upgrade("0.1.0", "0.1.0");
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "rgw_crypt_s3_kms_backend, vault, testing",
-        "rgw_crypt_vault_addr, https://vault.example, ''",
-        "rgw_crypt_encrypt_all, AES256, none"
-    })
-    void anEncryptionThatTheFirstReleaseLacksBlocksTheWayBack(String name, String value, String harmless) {
-        install("0.2.0 0.1.0");
-        String dump = "[{\"section\": \"client.rgw\", \"name\": \"%s\", \"value\": \"%s\"}]";
-        fake.answers.put("config dump", dump.formatted(name, value));
-        assertRefused(() -> upgrade("0.1.0", "0.1.0"), "'ceph config rm client.rgw " + name + "'");
-
-        fake.answers.put("config dump", dump.formatted(name, harmless));
-        upgrade("0.1.0", "0.1.0");
-    }
-
-    @Test
-    void theFinalizationStoresTheLimitThatTheFirstReleaseReads() {
-        fake.answers.put("osd pool ls", "[\"default.rgw.meta\"]");
-        install("0.2.0 0.1.0");
-        fake.deployment.limitDowngrades("0.1.0");
-        fake.output = "format 0.2 (finalized)";
-
-        new GatewayUpgrade(fake.deployment).finish();
-
-        assertThat(fake.deployment.downgradeLimit()).contains("0.2.0");
     }
 }

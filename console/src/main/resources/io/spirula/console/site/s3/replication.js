@@ -12,9 +12,9 @@ const COLORS = { stopped: 'danger', failing: 'danger', behind: 'warning', compar
 const state = status => badge(COLORS[status.state] ?? 'secondary', status.state);
 const tabLink = ({ bucket }) => link(`${folderAddress(bucket.replace('/', ':'))}/replication`, bucket);
 
-/** Returns { count, buckets } for users who may see all buckets. A gateway of release 0.1 answers with 405. */
+/** Returns { count, buckets } for users who may see all buckets. */
 export const loadReplicated = async () =>
-  may(scopeOf('buckets')) && admin('GET', 'replication').catch(onStatus({ 403: false, 405: false }));
+  may(scopeOf('buckets')) && admin('GET', 'replication').catch(onStatus({ 403: false }));
 
 /** Returns a warning if the replication of some buckets does not work. */
 export function troubleNotice(replicated) {

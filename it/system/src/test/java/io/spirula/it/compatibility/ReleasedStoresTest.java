@@ -8,6 +8,7 @@ import io.spirula.common.types.EntityName;
 import io.spirula.it.compatibility.Contents.Round;
 import io.spirula.it.interop.Await;
 import io.spirula.it.support.Tier;
+import io.spirula.rgw.store.rados.GatewayPools;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -32,7 +33,10 @@ class ReleasedStoresTest {
         StoredData data = unpack(release);
         try (DiskCluster cluster = new DiskCluster(directory)) {
             Assertions.assertAll(StoredData.contents(cluster).stream().map(contents -> () -> exercise(contents)));
+            // The store of 0.1.0 was never finalized.
+            assertThat(fencesOldGateways(cluster)).isEqualTo(release.isAtLeast("0.2.0"));
             try (DiskGateway east = new DiskGateway(cluster)) {
+                assertThat(fencesOldGateways(cluster)).isTrue();
                 resumeReplication(data, east);
                 exercise(new S3Contents(east));
                 if (release.isAtLeast("0.2.0")) {
@@ -123,6 +127,11 @@ class ReleasedStoresTest {
         String object = data.objectstoreTool(1, pg + " --op list zstd").strip();
         assertThat(data.objectstoreTool(1, "'" + object + "' get-bytes"))
                 .isEqualTo(Round.SETTLED.data("zstd", RadosContents.SIZE).utf8());
+    }
+
+    private static boolean fencesOldGateways(DiskCluster cluster) {
+        return cluster.rados().ioCtx(GatewayPools.META).omap(Bytes.of("table.root")).values().stream()
+                .anyMatch(value -> value.startsWith(Bytes.of("<format 0.2>")));
     }
 
     private StoredData unpack(Release release) throws IOException {

@@ -19,13 +19,13 @@ check() {
   set -- $(dpkg-deb --show --showformat '${Package} ${Version} ${Spirula-Upgrades-From}' "$1" 2> /dev/null)
   [ "${1-}" = spirula ] || return 0
   version=$2
-  # 'spirula upgrade' writes this file when it has checked the cluster. That of release 0.1 lacks the checks.
+  # 'spirula upgrade' writes this file when it has checked the cluster.
   [ "$(echo "$version" | tr '~' -)" != "$(cat /var/lib/spirula/admitted-downgrade 2> /dev/null)" ] || return 0
   if dpkg --compare-versions "$version" lt "$(echo "$installed" | cut -d. -f1,2)"; then
     refuse "may be unable to read the data of version $installed" \
       "go back with the 'spirula upgrade' of $installed, which checks that"
   elif dpkg --compare-versions "$version" gt "$installed" && dpkg --compare-versions "$installed" lt "${3-0}"; then
-    refuse "can't work with version $installed" "upgrade to $3 first"
+    refuse "can't work with version $installed" "upgrade to $3 first, or stop the daemons on all hosts"
   fi
 }
 

@@ -210,8 +210,7 @@ public final class Distribution {
         Files.write(
                 system.resolve("release"),
                 Files.readAllLines(control).stream()
-                        .filter(line ->
-                                line.matches("(Version|Spirula-(Upgrades-From|Downgrades-To|Gateway-Format)): .*"))
+                        .filter(line -> line.matches("(Version|Spirula-(Upgrades-From|Downgrades-To)): .*"))
                         .map(line -> line.replace("@VERSION@", version))
                         .toList());
         Files.delete(control);

@@ -75,6 +75,13 @@ class InstallScriptTest {
         assertThat(run("export SPIRULA_SKIP_VERSION_CHECK=1; " + install)).endsWith(version + "\n");
     }
 
+    @Test
+    void anUpgradeThatSkipsAReleaseNamesTheWayWithAStop() throws Exception {
+        assertThat(run("unpack_and_install 0.11.0 0.10.0"))
+                .contains(
+                        "upgrade to 0.10.0 first, or stop the daemons on all hosts and set SPIRULA_SKIP_VERSION_CHECK=1");
+    }
+
     @ParameterizedTest
     @CsvSource({"0.9.0, 0.1.0", "0.9.1, 0.9.1", "0.10.0~rc1, 0.9.0"})
     void aVersionThatWorksIsInstalled(String version, String upgradesFrom) throws Exception {
