@@ -5,43 +5,30 @@ import io.spirula.common.env.Reactor;
 import io.spirula.common.store.InlineReadPolicy;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.store.CacheMissException;
-import io.spirula.osd.store.CollectionHashRange;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.CompressionPolicy;
-import io.spirula.osd.store.NonBlockingStoreAttempt;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.PoolUsage;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
-import io.spirula.osd.store.TransactionBacklog;
 import io.spirula.osd.store.disk.BlockIo;
 import io.spirula.osd.store.disk.BlockRange;
-import io.spirula.osd.store.disk.BlockWrite;
 import io.spirula.osd.store.disk.IoWorkers;
-import io.spirula.osd.store.extent.OnodeCatalog.OnodeKey;
 import io.spirula.osd.store.journal.CommitPacing;
 import io.spirula.osd.store.journal.DeferredWriteBack;
 import io.spirula.osd.store.journal.JournalCommitter;
 import io.spirula.osd.store.journal.JournalReplay;
 import io.spirula.osd.store.journal.JournalWriter;
-import io.spirula.osd.store.kv.ColumnFamily;
 import io.spirula.osd.store.kv.KeyValueDatabase;
 import io.spirula.osd.store.kv.NonBlockingDatabaseReader;
 import io.spirula.osd.store.kv.OverlayDatabase;
 import io.spirula.osd.store.space.BlockAllocator;
 import io.spirula.osd.store.space.DamagedRefcountsException;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiPredicate;
@@ -68,49 +55,28 @@ import org.slf4j.LoggerFactory;
 public final class ExtentStore implements ObjectStore {
     private static final Logger LOG = LoggerFactory.getLogger(ExtentStore.class);
     private static final Duration TICK = Duration.ofSeconds(1);
-    private static final int MAX_SHARES = 10_000;
-
-    /**
-     * The size in bytes of an object's attributes above which further sharing waits until its rewritten onode is
-     * durable. Otherwise all large onodes of an object's clones would be in memory at once.
-     */
-    private static final int LARGE_ATTRIBUTE_BYTES = 8 << 10;
-
-    private record Sharing(CollectionId collection, ObjectId one, ObjectId other, IntervalSet equal) {}
-
-    /**
-     * The exception that makes a read retry later, because a transaction that changes its object still waits in the
-     * {@link TransactionBacklog}.
-     */
-    private final CacheMissException behindBacklog = new CacheMissException(List.of());
 
     private final StoreDevices devices;
     private final IoWorkers workers;
     private final Reactor owner;
-    private final Executor reactor;
     private final FailureHandler onFailure;
-    private final boolean isReadOnly;
-    private final NonBlockingDatabaseReader reads;
+    private final StoreState state;
     private final OnodeCatalog catalog;
     private final UnappliedOnodes pending = new UnappliedOnodes();
     private final StoreComponents parts;
     private final RemovedOnodeScanner removed;
-    private final ObjectKeyLister listings;
     private final SpaceUsageTracker capacity;
     private final CompactionScheduler compactions;
     private final AsyncDiskReader diskReads;
     private final TransactionSubmitter submitter;
-
-    /**
-     * The unfinished {@link #share} requests, which deduplicate the blocks of two objects. They run in order, because a
-     * request may depend on the result of the previous one.
-     */
-    private final ArrayDeque<Sharing> shares = new ArrayDeque<>();
+    private final StoreLookups lookups;
+    private final OmapReader omaps;
+    private final CollectionLister lister;
+    private final WriteStager stager;
+    private final BlockSharingQueue sharing;
 
     private Reactor.@Nullable Timer timer;
     private final boolean hasOrphanedSpace;
-    private boolean failed;
-    private boolean closed;
 
     /** Turns an empty database into an empty store. */
     public static void format(KeyValueDatabase db, long identifier) {
@@ -165,8 +131,8 @@ public final class ExtentStore implements ObjectStore {
         this.workers = workers;
         this.owner = owner;
         this.onFailure = onFailure;
-        this.isReadOnly = isReadOnly;
-        reactor = task -> {
+        state = new StoreState(isReadOnly);
+        Executor reactor = task -> {
             try {
                 owner.execute(task);
             } catch (RejectedExecutionException e) {
@@ -182,7 +148,8 @@ public final class ExtentStore implements ObjectStore {
         BlockIo io = new BlockIo(devices.data(), workers::nanoTime, options.readBuffers(), workers.buffers());
         DeferredWriteBack writeBack = new DeferredWriteBack(io, workers, reactor, options.writeBackBytes(), events);
         JournalWriter journal = isReadOnly ? replay.keepIn(writeBack) : replay.finish(io, devices.newIdentifier());
-        reads = new NonBlockingDatabaseReader(db, new InlineReadPolicy(workers::nanoTime, workers::diskReads));
+        NonBlockingDatabaseReader reads =
+                new NonBlockingDatabaseReader(db, new InlineReadPolicy(workers::nanoTime, workers::diskReads));
         catalog = new OnodeCatalog(reads, pending, options.cachedObjects());
         BlockAllocator space = isReadOnly
                 ? BlockAllocator.none(reads)
@@ -194,11 +161,16 @@ public final class ExtentStore implements ObjectStore {
         parts = new StoreComponents(
                 reads, catalog, pending, reader, space, new PoolUsageTotals(db), io, committer, writeBack);
         removed = new RemovedOnodeScanner(reads, catalog, pending);
-        listings = new ObjectKeyLister(parts);
+        ObjectKeyLister listings = new ObjectKeyLister(parts);
         capacity = new SpaceUsageTracker(devices, parts, options.blockBytes(), workers, reactor, events);
         compactions = new CompactionScheduler(db, committer, workers, reactor);
         diskReads = new AsyncDiskReader(parts, workers, owner, reactor, events::eased);
         submitter = new TransactionSubmitter(parts, diskReads, listings, capacity, compactions, reactor, this::fail);
+        lookups = new StoreLookups(state, reads, catalog, listings, diskReads, submitter, this::fail);
+        omaps = new OmapReader(parts, lookups, diskReads);
+        lister = new CollectionLister(parts, lookups, listings, this::fail);
+        stager = new WriteStager(state, parts, lookups, submitter, capacity, workers, reactor, this::fail);
+        sharing = new BlockSharingQueue(state, lookups, submitter, reactor);
         if (!isReadOnly) {
             db.startCompactions(e -> reactor.execute(() -> fail(e)));
             timer = owner.schedule(TICK, this::tick);
@@ -237,7 +209,7 @@ public final class ExtentStore implements ObjectStore {
 
         @Override
         public <T> void lookUp(Supplier<T> reading, Consumer<? super T> done) {
-            ExtentStore.this.lookUp(reading, done);
+            lookups.lookUp(reading, done);
         }
 
         @Override
@@ -252,7 +224,7 @@ public final class ExtentStore implements ObjectStore {
     }
 
     private void tick() {
-        if (isWritable()) {
+        if (state.isWritable()) {
             timer = owner.schedule(TICK, this::tick);
             parts.writeBack().demand();
             capacity.tick();
@@ -263,118 +235,27 @@ public final class ExtentStore implements ObjectStore {
 
     @Override
     public void submit(Transaction transaction, Runnable committed) {
-        if (closed || isReadOnly) {
-            throw new IllegalStateException(closed ? "the store is closed" : "the store is read-only");
+        if (state.isClosed() || state.isReadOnly()) {
+            throw new IllegalStateException(state.isClosed() ? "the store is closed" : "the store is read-only");
         }
-        if (!failed) {
+        if (!state.hasFailed()) {
             submitter.submit(transaction, committed);
         }
     }
 
-    private boolean isWritable() {
-        return !closed && !failed && !isReadOnly;
-    }
-
     @Override
     public void stage(List<ObjectChange.Write> writes, Consumer<StagedWrites> ready) {
-        List<ObjectChange.Write> plain = writes.stream()
-                .filter(write -> submitter
-                                .compression
-                                .apply(PoolUsageTotals.poolOf(write.object()))
-                                .mode()
-                        == CompressionPolicy.Mode.NONE)
-                .toList();
-        long bytes = plain.stream().mapToLong(write -> write.data().size()).sum();
-        if (!isWritable() || bytes == 0 || capacity.delays(bytes)) {
-            ready.accept(StagedWrites.NONE);
-            return;
-        }
-        lookUp(() -> Optional.ofNullable(StagedData.allocate(parts.space(), plain)), staged -> {
-            if (staged.isEmpty()) {
-                ready.accept(StagedWrites.NONE);
-            } else {
-                capacity.submitted(bytes, 0, true);
-                write(staged.get(), ready);
-            }
-        });
-    }
-
-    private void write(StagedData staged, Consumer<StagedWrites> ready) {
-        List<BlockWrite> data = staged.writes();
-        workers.write(() -> {
-            try {
-                parts.io().write(data);
-                parts.io().sync();
-            } catch (RuntimeException | OutOfMemoryError e) {
-                reactor.execute(() ->
-                        fail(e instanceof StoreException why ? why : StoreException.failed("write the block file", e)));
-                return;
-            }
-            reactor.execute(() -> {
-                if (isWritable()) {
-                    ready.accept(staged);
-                }
-            });
-        });
+        stager.stage(writes, ready);
     }
 
     @Override
     public <T> void lookUp(Supplier<T> reading, Consumer<? super T> done) {
-        lookUp(reading, done, NonBlockingStoreAttempt.FIRST);
-    }
-
-    private <T> void lookUp(Supplier<T> reading, Consumer<? super T> done, NonBlockingStoreAttempt attempt) {
-        if (failed) {
-            return; // The reader would miss the transactions that were dropped, and take that for damage.
-        }
-        T result;
-        boolean goesOn = false;
-        NonBlockingStoreAttempt before = reads.enter(attempt);
-        try {
-            result = reading.get();
-        } catch (CacheMissException e) {
-            goesOn = true;
-            if (e == behindBacklog) {
-                submitter.onProgress(() -> {
-                    if (!closed) {
-                        lookUp(reading, done, attempt);
-                    }
-                });
-            } else {
-                diskReads.read(e, results -> lookUp(reading, done, attempt.with(results)));
-            }
-            return;
-        } catch (DamagedRefcountsException e) {
-            fail(e.toFailure());
-            return;
-        } finally {
-            reads.enter(before);
-            if (!goesOn) {
-                listings.ended(attempt);
-            }
-        }
-        done.accept(result);
-    }
-
-    /** Returns an object's onode as all submitted transactions have left it, or null if the object does not exist. */
-    private @Nullable Onode find(CollectionId collection, ObjectId object) {
-        TransactionBacklog backlog = submitter.backlog;
-        if (!backlog.isEmpty() && backlog.changes(collection, object)) {
-            awaitBacklog();
-        }
-        return catalog.find(collection, object);
-    }
-
-    private void awaitBacklog() {
-        if (!reads.mayWait()) {
-            throw behindBacklog;
-        }
-        submitter.finishBacklog();
+        lookups.lookUp(reading, done);
     }
 
     @Override
     public boolean reclaim(int most, Runnable done) {
-        if (!isWritable() || catalog.removed().isEmpty()) {
+        if (!state.isWritable() || catalog.removed().isEmpty()) {
             return false;
         }
         submitOwn(
@@ -397,7 +278,7 @@ public final class ExtentStore implements ObjectStore {
             Function<TransactionBatchBuilder, TransactionBatchBuilder.BuildResult> build,
             Runnable done,
             JournalCommitter.ApplyUrgency visible) {
-        lookUp(
+        lookups.lookUp(
                 () -> {
                     submitter.submitOwn(build, done, visible);
                     return true;
@@ -406,17 +287,17 @@ public final class ExtentStore implements ObjectStore {
     }
 
     private void fail(StoreException why) {
-        if (isReadOnly) {
+        if (state.isReadOnly()) {
             onFailure.accept(why);
-        } else if (isWritable()) {
-            failed = true;
+        } else if (state.isWritable()) {
+            state.markFailed();
             submitter.end();
             parts.writeBack().stop();
             capacity.stop();
             parts.committer().halt(why);
             onFailure.accept(why);
-        } else if (!failed) {
-            failed = true;
+        } else if (!state.hasFailed()) {
+            state.markFailed();
             LOG.error("the store failed while it closed, and may lack unacknowledged writes: {}", why.getMessage());
         }
     }
@@ -433,7 +314,7 @@ public final class ExtentStore implements ObjectStore {
 
     @Override
     public long size(CollectionId collection, ObjectId object) {
-        Onode onode = find(collection, object);
+        Onode onode = lookups.find(collection, object);
         return onode == null ? -1 : onode.size;
     }
 
@@ -441,7 +322,7 @@ public final class ExtentStore implements ObjectStore {
     public void read(CollectionId collection, ObjectId object, long offset, long length, ReadCallback done) {
         Onode onode;
         try {
-            onode = find(collection, object);
+            onode = lookups.find(collection, object);
             if (onode == null) {
                 throw new StoreException(StoreException.Kind.NO_SUCH_OBJECT, object + " is not in " + collection);
             }
@@ -449,45 +330,36 @@ public final class ExtentStore implements ObjectStore {
             done.failed(e);
             return;
         }
-        diskReads.read(refOf(collection, object), onode, offset, length, done);
-    }
-
-    private OnodeKey refOf(CollectionId collection, ObjectId object) {
-        return new OnodeKey(catalog.ranges().range(collection).shard(), object);
+        diskReads.read(lookups.refOf(collection, object), onode, offset, length, done);
     }
 
     @Override
     public @Nullable Bytes attribute(CollectionId collection, ObjectId object, Bytes name) {
-        Onode onode = find(collection, object);
+        Onode onode = lookups.find(collection, object);
         return onode == null ? null : onode.attribute(name);
     }
 
     @Override
     public SortedMap<Bytes, Bytes> attributes(CollectionId collection, ObjectId object) {
-        Onode onode = find(collection, object);
+        Onode onode = lookups.find(collection, object);
         return onode == null ? Collections.emptySortedMap() : onode.attributes().toMap();
     }
 
     @Override
     public long recordBytes(CollectionId collection, ObjectId object) {
-        Onode onode = find(collection, object);
+        Onode onode = lookups.find(collection, object);
         return onode == null ? 0 : onode.weight();
     }
 
     @Override
     public Bytes omapHeader(CollectionId collection, ObjectId object) {
-        Onode onode = find(collection, object);
+        Onode onode = lookups.find(collection, object);
         return onode == null ? Bytes.EMPTY : onode.omapHeader;
     }
 
     @Override
     public void visitOmap(CollectionId collection, ObjectId object, Bytes first, BiPredicate<Bytes, Bytes> visitor) {
-        Onode onode = find(collection, object);
-        if (onode == null || !onode.hasOmap) {
-            return;
-        }
-        prepareOmap(object, onode);
-        diskReads.visitOmap(OmapWriter.family(object), onode, first, visitor);
+        omaps.visit(collection, object, first, visitor);
     }
 
     @Override
@@ -498,148 +370,28 @@ public final class ExtentStore implements ObjectStore {
     @Override
     public SortedMap<Bytes, Bytes> omapValues(
             CollectionId collection, ObjectId object, Iterable<Bytes> keys, long maxBytes) {
-        Onode onode = find(collection, object);
-        if (onode == null || !onode.hasOmap) {
-            return Collections.emptySortedMap();
-        }
-        prepareOmap(object, onode);
-        TreeMap<Bytes, Bytes> values = new TreeMap<>();
-        long[] bytes = {0};
-        CacheMissException.readAll(keys, key -> {
-            Bytes value = bytes[0] > maxBytes ? null : omapValue(OmapWriter.family(object), onode, key);
-            if (value != null && values.put(key, value) == null) {
-                bytes[0] += value.size();
-            }
-        });
-        return values;
-    }
-
-    private @Nullable Bytes omapValue(ColumnFamily family, Onode onode, Bytes key) {
-        Bytes inPage = reads.lookups.find(onode.pages, key);
-        if (inPage != null) {
-            return inPage;
-        }
-        byte[] single = reads.find(family, OmapWriter.key(onode, key));
-        return single == null ? null : Bytes.wrap(single);
-    }
-
-    /**
-     * Waits until all submitted changes of an object's omap have been applied to the database, so that the omap can be
-     * read.
-     *
-     * @throws StoreException if the omap is marked as damaged
-     */
-    private void prepareOmap(ObjectId object, Onode onode) {
-        if (onode.isOmapDamaged) {
-            throw StoreException.damaged("the omap of " + object + " has lost pairs to damage");
-        }
-        parts.settleOmap(onode.number);
+        return omaps.values(collection, object, keys, maxBytes);
     }
 
     @Override
     public List<ObjectId> list(CollectionId collection, ObjectId from, ObjectId to, int max) {
-        CollectionHashRange range = rangeToList(collection);
-        if (range == null) {
-            return List.of();
-        }
-        List<ObjectId> all = new ArrayList<>();
-        for (CollectionHashRange.ObjectIdSpan part : range.spans(from, to)) {
-            if (all.size() < max) {
-                all.addAll(list(range, part, max - all.size()));
-            }
-        }
-        return all;
-    }
-
-    /**
-     * Returns a collection's hash range for a listing, or null if the collection does not exist. First waits until no
-     * queued transaction changes the collection.
-     */
-    private @Nullable CollectionHashRange rangeToList(CollectionId collection) {
-        if (exists(collection) && submitter.backlog.changes(collection)) {
-            awaitBacklog();
-        }
-        return catalog.ranges().find(collection);
-    }
-
-    private List<ObjectId> list(CollectionHashRange range, CollectionHashRange.ObjectIdSpan part, int max) {
-        int shard = range.shard();
-        TreeSet<ObjectId> some = new TreeSet<>();
-        long enough = (long) max + pending.gone(shard, part.first(), part.end());
-        byte[] first = ObjectKeyCodec.key(shard, part.first());
-        byte[] end = ObjectKeyCodec.key(shard, part.end());
-        try {
-            listings.keys(range, ColumnFamily.OBJECTS, first, end, enough)
-                    .forEach(key -> some.add(ObjectKeyCodec.object(key.toArray())));
-        } catch (StoreException e) {
-            fail(e); // the store no longer knows which objects exist
-            throw e;
-        }
-        pending.amend(shard, part.first(), part.end(), catalog.removed(), some);
-        return some.stream().limit(max).toList();
+        return lister.list(collection, from, to, max);
     }
 
     @Override
     public List<ObjectId> withSnapshot(CollectionId collection, long snapshot, ObjectId from, int max) {
-        CollectionHashRange range = rangeToList(collection);
-        if (range == null) {
-            return List.of();
-        }
-        parts.settleAll();
-        return SnapToObjectIndex.find(listings, range, snapshot, from, max);
+        return lister.withSnapshot(collection, snapshot, from, max);
     }
 
     @Override
     public List<Extent> extents(CollectionId collection, ObjectId object) {
-        Onode onode = find(collection, object);
+        Onode onode = lookups.find(collection, object);
         return onode == null ? List.of() : parts.reader().written(onode);
     }
 
     @Override
     public void share(CollectionId collection, ObjectId one, ObjectId other, IntervalSet equal) {
-        if (isWritable() && shares.size() < MAX_SHARES) {
-            shares.add(new Sharing(collection, one, other, equal));
-            if (shares.size() == 1) {
-                shareNext();
-            }
-        }
-    }
-
-    private void shareNext() {
-        if (isWritable()) {
-            lookUp(() -> submitSharing(shares.element()), waits -> {
-                if (!waits) {
-                    shared();
-                }
-            });
-        }
-    }
-
-    /** Submits the sharing of two objects' blocks. Returns whether the next one waits for its commit. */
-    private boolean submitSharing(Sharing next) {
-        CollectionId collection = next.collection;
-        if (!hasBlocks(collection, next.one) || !hasBlocks(collection, next.other)) {
-            return false;
-        }
-        boolean isLarge = Objects.requireNonNull(find(collection, next.other)).attributeBytes() > LARGE_ATTRIBUTE_BYTES;
-        submitter.submitOwn(
-                writer -> writer.share(refOf(collection, next.one), refOf(collection, next.other), next.equal),
-                isLarge ? this::shared : () -> {},
-                isLarge ? JournalCommitter.ApplyUrgency.SOON : JournalCommitter.ApplyUrgency.LATER);
-        return isLarge;
-    }
-
-    private void shared() {
-        shares.remove();
-        if (!shares.isEmpty()) {
-            reactor.execute(this::shareNext);
-        }
-    }
-
-    private boolean hasBlocks(CollectionId collection, ObjectId object) {
-        return StoreException.unlessFailed(() -> find(collection, object))
-                .filter(onode -> onode.blocks > 0)
-                .isPresent();
+        sharing.add(collection, one, other, equal);
     }
 
     @Override
@@ -669,7 +421,7 @@ public final class ExtentStore implements ObjectStore {
 
     @Override
     public boolean compact(Consumer<@Nullable StoreException> done) {
-        return !closed && compactions.compact(done);
+        return !state.isClosed() && compactions.compact(done);
     }
 
     @Override
@@ -690,10 +442,10 @@ public final class ExtentStore implements ObjectStore {
      */
     @Override
     public void close() {
-        if (closed) {
+        if (state.isClosed()) {
             return;
         }
-        closed = true;
+        state.markClosed();
         if (timer != null) {
             timer.cancel();
         }
@@ -717,8 +469,8 @@ public final class ExtentStore implements ObjectStore {
      * called after the reactor has ended.
      */
     public void abandon() {
-        if (!closed) {
-            closed = true;
+        if (!state.isClosed()) {
+            state.markClosed();
             parts.committer().halt(StoreException.io("the store is closed"));
             diskReads.close();
             compactions.stop();
