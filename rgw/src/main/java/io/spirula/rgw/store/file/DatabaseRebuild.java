@@ -25,6 +25,7 @@ final class DatabaseRebuild {
 
     private final Path directory;
     private final MetadataDatabase db;
+    private final RocksInstance rocks;
     private final DamageLog log;
     private final Instant now;
     private final DatabaseDirectories directories;
@@ -32,6 +33,7 @@ final class DatabaseRebuild {
     DatabaseRebuild(Path directory, MetadataDatabase db, DamageLog log, Instant now) {
         this.directory = directory;
         this.db = db;
+        rocks = db.instance();
         this.log = log;
         this.now = now;
         directories = new DatabaseDirectories(MetadataDatabase.path(directory));
@@ -48,7 +50,7 @@ final class DatabaseRebuild {
         if (Files.getFileStore(directory).getUsableSpace() < bytes + FreeSpaceReserve.RESERVE_BYTES) {
             throw new StoreException("its copy needs " + (bytes + FreeSpaceReserve.RESERVE_BYTES) + " free bytes");
         }
-        db.refuseWrites();
+        rocks.refuseWrites();
         try {
             db.flush();
             DatabaseDirectories.delete(directories.rebuilt());
@@ -61,9 +63,9 @@ final class DatabaseRebuild {
                 throw e;
             }
             keepOldFiles();
-            db.switchToRebuilt();
+            rocks.switchToRebuilt();
         } finally {
-            db.acceptWrites();
+            rocks.acceptWrites();
         }
         log.warn("rebuilt the database in '" + directory + "'; " + log.file() + " names the objects that are lost");
         LostBlobFiles.move(directory, log);
@@ -73,7 +75,7 @@ final class DatabaseRebuild {
         List<LostKeyRange> gaps;
         try (CommitBatch batch = new CommitBatch(copy)) {
             batch.put(FileStore.FORMAT, FileStore.VERSION);
-            gaps = db.salvage((key, value) -> {
+            gaps = SalvageSource.salvage(rocks, (key, value) -> {
                 if (isCancelled.getAsBoolean()) {
                     throw new StoreException("the rebuild is cancelled");
                 }

@@ -42,7 +42,7 @@ record DatabaseRecovery(Path directory, WalSyncMarker mark, DamageLog log, Optio
             }
             db.close(); // It has verified the log.
         } catch (RocksDBException e) {
-            if (!MetadataDatabase.isDamage(e) || scrubMetadata() || LogFileCorrection.hasHole(path())) {
+            if (!DatabaseErrors.isDamage(e) || scrubMetadata() || LogFileCorrection.hasHole(path())) {
                 throw e;
             }
         }
@@ -59,7 +59,7 @@ record DatabaseRecovery(Path directory, WalSyncMarker mark, DamageLog log, Optio
     private void requireAllChanges() throws IOException {
         String missing = DatabaseHistory.missingChanges(path(), mark.sequence());
         if (missing != null) {
-            throw MetadataDatabase.damaged(directory, missing, null);
+            throw DatabaseErrors.damaged(directory, missing, null);
         }
     }
 
@@ -71,7 +71,7 @@ record DatabaseRecovery(Path directory, WalSyncMarker mark, DamageLog log, Optio
         LogFileCorrection.correctManifest(path(), log::warn);
         String damage = RocksManifestCheck.damage(path());
         if (damage != null) {
-            throw MetadataDatabase.damaged(directory, damage, null);
+            throw DatabaseErrors.damaged(directory, damage, null);
         }
         for (Path file : tableFiles()) {
             try {
@@ -106,7 +106,7 @@ record DatabaseRecovery(Path directory, WalSyncMarker mark, DamageLog log, Optio
         try {
             return open(strict);
         } catch (RocksDBException e) {
-            if (!MetadataDatabase.isDamage(e)) {
+            if (!DatabaseErrors.isDamage(e)) {
                 throw e;
             }
             scrubMetadata();
@@ -120,7 +120,7 @@ record DatabaseRecovery(Path directory, WalSyncMarker mark, DamageLog log, Optio
         if (last < mark.sequence()) {
             db.close();
             String detail = "its log ends at change " + last + ", and " + mark.sequence() + " were durable";
-            throw MetadataDatabase.damaged(directory, detail, null);
+            throw DatabaseErrors.damaged(directory, detail, null);
         }
         return db;
     }
@@ -152,7 +152,7 @@ record DatabaseRecovery(Path directory, WalSyncMarker mark, DamageLog log, Optio
     }
 
     private static void requireBadSector(IOException e) throws IOException {
-        if (!MetadataDatabase.isBadSector(String.valueOf(e.getMessage()))) {
+        if (!DatabaseErrors.isBadSector(String.valueOf(e.getMessage()))) {
             throw e;
         }
     }

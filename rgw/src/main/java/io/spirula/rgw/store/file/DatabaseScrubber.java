@@ -46,6 +46,7 @@ final class DatabaseScrubber {
 
     private final Path directory;
     private final MetadataDatabase db;
+    private final RocksInstance rocks;
     private final DamageLog log;
     private final Clock clock;
     private final Thread thread = new Thread(this::run, "rgw-store-scrub");
@@ -66,11 +67,12 @@ final class DatabaseScrubber {
     DatabaseScrubber(Path directory, MetadataDatabase db, DamageLog log, Clock clock) {
         this.directory = directory;
         this.db = db;
+        rocks = db.instance();
         this.log = log;
         this.clock = clock;
         dueNanos = clock.nanoTime();
         thread.setDaemon(true);
-        db.onError(this::wake);
+        rocks.errors().onError(this::wake);
     }
 
     /** Scrubs in the calling thread if that is quick, or if the gateway could not start otherwise. */
@@ -87,7 +89,7 @@ final class DatabaseScrubber {
 
     /** Repairs the database if the gateway could not start otherwise. Reads only one file if that is enough. */
     void makeRootReadable() throws IOException {
-        Path suspect = db.canReadRoot() ? null : db.suspectFile();
+        Path suspect = db.canReadRoot() ? null : rocks.errors().suspectFile();
         if (suspect != null) {
             DatabaseRecovery.scrub(suspect, log);
         }
@@ -130,9 +132,9 @@ final class DatabaseScrubber {
                 boolean isDue = clock.nanoTime() - dueNanos >= 0;
                 boolean isUrgent = errors.tryAcquire(isDue ? 0 : NEW_FILES_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
                 // After a failed repair, each read of the known damage reports an error again.
-                boolean isNeeded = hasFailed ? !db.isOpen() || db.hasFailedWrite() : isUrgent;
+                boolean isNeeded = hasFailed ? !rocks.isOpen() || rocks.hasFailedWrite() : isUrgent;
                 if ((isDue || isNeeded) && !isStopping()) {
-                    scrub(!isUrgent && !db.toleratesDamage());
+                    scrub(!isUrgent && !rocks.toleratesDamage());
                 } else {
                     scrubNewFiles();
                 }
@@ -179,11 +181,11 @@ final class DatabaseScrubber {
         long startNanos = clock.nanoTime();
         try {
             errors.drainPermits();
-            if (!db.isOpen()) {
-                db.reopen(false);
+            if (!rocks.isOpen()) {
+                rocks.reopen(false);
             }
             long warnings = log.warnings();
-            boolean isReported = db.takeCorruptionReport();
+            boolean isReported = rocks.errors().takeCorruptionReport();
             List<Path> damaged = damagedFiles(isPaced);
             if (isStopping()) {
                 return;
@@ -198,15 +200,15 @@ final class DatabaseScrubber {
                                     ? "the database is corrupt although its checksums are right: test the memory"
                                     : "these files have damage that cannot be corrected: " + damaged);
                 }
-                if (!db.toleratesDamage() || db.hasFailedWrite()) { // On a full disk, RocksDB may not open again.
+                if (!rocks.toleratesDamage() || rocks.hasFailedWrite()) { // On a full disk, RocksDB may not open again.
                     reopen(true);
                 }
                 new DatabaseRebuild(directory, db, log, clock.now()).run(this::isStopping);
                 errors.drainPermits();
-                db.takeCorruptionReport();
+                rocks.errors().takeCorruptionReport();
                 unexplained = 0;
                 known.clear(); // The copy uses the same file names again.
-            } else if (db.toleratesDamage() || db.hasFailedWrite() || log.warnings() > warnings) {
+            } else if (rocks.toleratesDamage() || rocks.hasFailedWrite() || log.warnings() > warnings) {
                 reopen(false); // A compaction may have met a bit before its correction.
             }
             hasFailed = false;
@@ -234,13 +236,13 @@ final class DatabaseScrubber {
         long findingsAtReopen = -1;
         while (!left.isEmpty() && !isStopping()) {
             long start = clock.nanoTime();
-            Path suspect = db.suspectFile();
+            Path suspect = rocks.errors().suspectFile();
             Path file = suspect != null && left.remove(suspect) ? suspect : left.removeFirst();
             if (!DatabaseRecovery.scrub(file, log)) {
                 damaged.add(file);
             }
             long findings = log.warnings() + damaged.size();
-            if (db.hasFailedWrite() && findings > findingsAtReopen) {
+            if (rocks.hasFailedWrite() && findings > findingsAtReopen) {
                 reopen(!damaged.isEmpty());
                 findingsAtReopen = findings;
             }
@@ -259,7 +261,7 @@ final class DatabaseScrubber {
         } catch (StoreException e) {
             LOG.debug("the database is opened again without a flush: {}", e.getMessage());
         }
-        db.reopen(isDamaged);
+        rocks.reopen(isDamaged);
     }
 
     private void pause(long nanos) {

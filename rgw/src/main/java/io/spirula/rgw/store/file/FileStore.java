@@ -170,7 +170,7 @@ public final class FileStore implements GatewayStore {
             Files.createDirectories(directory);
             StoreBackups.requireNoBackup(directory);
             if (!MetadataDatabase.exists(directory) && Files.exists(directory.resolve(BLOBS))) {
-                throw MetadataDatabase.damaged(directory, "it has blobs and no database", null);
+                throw DatabaseErrors.damaged(directory, "it has blobs and no database", null);
             }
             if (!MetadataDatabase.exists(directory)) {
                 requireEmpty(directory);
@@ -250,7 +250,7 @@ public final class FileStore implements GatewayStore {
         Bytes version = db.find(FORMAT);
         if (version == null || version.equals(OLD_VERSION)) {
             if (version == null && Files.exists(directory.resolve(BLOBS))) {
-                throw MetadataDatabase.damaged(directory, "its format mark is missing", null);
+                throw DatabaseErrors.damaged(directory, "its format mark is missing", null);
             }
             try (CommitBatch batch = new CommitBatch(db)) {
                 batch.put(FORMAT, VERSION);

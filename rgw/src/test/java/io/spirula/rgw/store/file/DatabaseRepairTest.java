@@ -525,7 +525,7 @@ class DatabaseRepairTest {
                 assertThat(damageLog()).contains("bucket bucket: the data of '" + key(i).utf8() + "'");
             }
             get(gateway.store::checkWritable);
-            assertThat(gateway.store.db.toleratesDamage()).isFalse();
+            assertThat(gateway.store.db.instance().toleratesDamage()).isFalse();
         }
         String report = damageLog();
         try (Gateway gateway = Gateway.open(directory)) {
@@ -689,7 +689,7 @@ class DatabaseRepairTest {
     @Test
     void theHealthCheckFailsWhileWritesAreRefused() {
         try (Gateway gateway = Gateway.open(directory)) {
-            gateway.store.db.refuseWrites();
+            gateway.store.db.instance().refuseWrites();
             assertThatThrownBy(() -> get(gateway.store::checkWritable)).hasMessageContaining("is being repaired");
             assertThat(gateway.lost()).isEmpty();
         }
@@ -732,7 +732,7 @@ class DatabaseRepairTest {
                 CommitBatch second = new CommitBatch(db)) {
             assertThatThrownBy(() -> db.write(first, db.generation())).isInstanceOf(StoreException.class);
             assertThat(second.find(key)).isNull();
-            db.reopen(false);
+            db.instance().reopen(false);
             second.put(key, Bytes.of("w"));
             assertThatThrownBy(second::write).hasMessageContaining("is being repaired");
         }
