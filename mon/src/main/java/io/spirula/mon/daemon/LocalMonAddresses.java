@@ -14,10 +14,14 @@ import io.spirula.common.config.MonHostParser;
 import io.spirula.common.config.Setting;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.maps.mon.MonMap;
+import io.spirula.common.msgr.LocalAddresses;
+import io.spirula.common.msgr.Messenger;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.mon.store.StoreFailure;
+import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,6 +75,37 @@ record LocalMonAddresses(EntityAddrs announced, EntityAddr listening) {
         }
         EntityAddrs bind = bound(config);
         return new LocalMonAddresses(announced, bind.isEmpty() ? msgr2 : bind.front());
+    }
+
+    /**
+     * Makes a monitor's messenger listen.
+     *
+     * @throws UncheckedIOException if the address is not available
+     */
+    void bind(Messenger messenger, String name) {
+        try {
+            messenger.bind(listening, announcedMsgr2());
+        } catch (UncheckedIOException e) {
+            if (LocalAddresses.contains(listening.toSocketAddress().getAddress())) {
+                throw e;
+            }
+            throw new UncheckedIOException(
+                    e.getMessage() + ": the monitor map has mon." + name
+                            + " there, and this host is elsewhere: if it has"
+                            + " moved, change the map (--extract-monmap, monmaptool, --inject-monmap),"
+                            + " or list the monitors by DNS names in mon_host",
+                    e.getCause());
+        }
+    }
+
+    /** Returns the host on which the manager in the monitor's process listens. */
+    String managerHost() {
+        boolean anywhere = listening.withPort(0).isBlank();
+        return anywhere ? announcedMsgr2().host() : listening.host();
+    }
+
+    private EntityAddr announcedMsgr2() {
+        return Objects.requireNonNull(announced.msgr2());
     }
 
     /**

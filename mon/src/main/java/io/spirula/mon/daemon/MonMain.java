@@ -242,7 +242,7 @@ public final class MonMain {
             EncryptedStore found = EncryptedStore.open(disk, wrapping, random);
             new SealedText(wrapping, random).reseal(directory.resolve("keyring"));
             EncryptedStore store = found.rewrap(wrapping);
-            Config config = MonDaemon.isPlaced(store, name) ? given : BindAddressPicker.withPublic(given);
+            Config config = MonStartupState.isPlaced(store, name) ? given : BindAddressPicker.withPublic(given);
             FollowedAddresses followed = addresses.find(store);
             if (!program.isStopRequested()) {
                 serve(program, config, followed, store, crashes, log, managers, started);

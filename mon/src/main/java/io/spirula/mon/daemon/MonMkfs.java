@@ -198,7 +198,7 @@ final class MonMkfs {
         if (local.size() == 1) {
             return local.getFirst();
         }
-        List<String> members = MonDaemon.firstMembers(options.config());
+        List<String> members = MonStartupState.firstMembers(options.config());
         return members.size() == addrs.size() ? members.indexOf(name) : -1;
     }
 

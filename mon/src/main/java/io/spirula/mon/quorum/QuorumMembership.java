@@ -107,7 +107,10 @@ public final class QuorumMembership {
     private final PeerMonitorConnections peers;
     private final ConnectivityScoreStore connectivity;
     private final PeerMonitorPinger pings;
-    private final Listener listener;
+
+    @SuppressWarnings("NullAway.Init")
+    private Listener listener;
+
     private final Set<EntityAddrs> extraProbePeers = new LinkedHashSet<>();
     /** The messages of a new leader that arrived while its victory was still being persisted. */
     private final List<EarlyPaxosMessage> early = new ArrayList<>();
@@ -153,8 +156,7 @@ public final class QuorumMembership {
             RandomGenerator random,
             MonmapService monmap,
             PeerMonitorConnections peers,
-            PaxosDriver paxos,
-            Listener listener) {
+            PaxosDriver paxos) {
         this.name = name;
         this.addrs = addrs;
         this.store = store;
@@ -163,7 +165,6 @@ public final class QuorumMembership {
         this.monmap = monmap;
         this.peers = peers;
         this.paxos = paxos;
-        this.listener = listener;
         timer = new SingleTaskTimer(reactor);
         probeTimeout = config.get(MON_PROBE_TIMEOUT);
         ConfigDerivedValue<ConnectivitySettings> links = ConfigDerivedValue.of(config, ConnectivitySettings::of);
@@ -188,6 +189,11 @@ public final class QuorumMembership {
         Duration syncTimeout = config.get(MON_SYNC_TIMEOUT);
         Consumer<String> failed = why -> bootstrap("synchronizing failed: " + why);
         sync = new StoreSync(store, committer, reactor, random, paxos, this::copied, failed, syncTimeout);
+    }
+
+    /** Sets the listener. This must precede {@link #start}. */
+    public void listen(Listener listener) {
+        this.listener = listener;
     }
 
     public ConnectivityScoreStore connectivity() {
