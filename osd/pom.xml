@@ -23,4 +23,29 @@
     <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-jar</id>
+            <configuration><excludes><exclude>io/spirula/osd/store/simulated/**</exclude></excludes></configuration>
+          </execution>
+          <!-- The simulator needs these devices also in a build without tests, in which a test-jar would be empty. -->
+          <execution>
+            <id>simulated</id>
+            <goals><goal>jar</goal></goals>
+            <configuration>
+              <classifier>simulated</classifier>
+              <includes><include>io/spirula/osd/store/simulated/**</include><include>META-INF/LICENSE</include><include>META-INF/NOTICE</include></includes>
+              <archive><manifestEntries><Automatic-Module-Name>${module.name}.store.simulated</Automatic-Module-Name></manifestEntries></archive>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

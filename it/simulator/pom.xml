@@ -23,6 +23,7 @@
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-mon</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-mgr</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-osd</artifactId></dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-osd</artifactId><version>${project.version}</version><classifier>simulated</classifier></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-mds</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-rgw</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-host-server</artifactId></dependency>

@@ -172,6 +172,7 @@ class ReleaseFilesTest {
                 .map(match -> match.group(1))
                 .toList();
         assertThat(modules).contains("spirula-librados");
+        assertThat(artifact("spirula-osd", version, "-simulated.jar")).isNotEmptyFile(); // The simulator needs it.
         assertThat(shell("ls \"$0/maven/io/spirula\""))
                 .contains("spirula", "spirula-shaded")
                 .hasSize(modules.size() + 3);

@@ -148,6 +148,16 @@ class ArchitectureTest {
     }
 
     @Test
+    void onlyTheSimulatorUsesSimulatedDevices() { // The OSD's jar lacks them.
+        check(noClasses()
+                .that()
+                .resideOutsideOfPackages("io.spirula.osd.store.simulated", "io.spirula.simulator..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("io.spirula.osd.store.simulated"));
+    }
+
+    @Test
     void onlyTheNetworkDriversKnowNetty() {
         check(noClasses()
                 .that()

@@ -60,6 +60,9 @@ final class MavenRepository {
             } else if (published.contains(module.value("artifactId"))) {
                 writePom(module);
                 copyJar(file(module, ".jar"));
+                for (String classifier : module.values("build/plugins/plugin//configuration/classifier")) {
+                    copyJar(file(module, "-" + classifier + ".jar"));
+                }
                 pack(
                         withSourcesOf(module).stream()
                                 .map(one -> one.directory().resolve("src/main/java"))
