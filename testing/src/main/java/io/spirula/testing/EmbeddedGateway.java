@@ -103,7 +103,7 @@ public final class EmbeddedGateway implements AutoCloseable {
                 : null;
         gateway = await(() -> GatewayServer.open(List.of(new GatewayReactor(reactor, store)), settings, clock));
         try {
-            gateway.objects().nameRegion(given.region);
+            gateway.objects().metadata().multisite().nameRegion(given.region);
             S3Provisioning provisioning = new S3Provisioning(gateway.objects(), given.hasAccount, given.file);
             await(() -> provisioning.owner(key(S3Provisioning.OWNER), reactor));
             for (Function<S3Provisioning, CompletableFuture<?>> step : given.steps.values()) {
@@ -144,7 +144,10 @@ public final class EmbeddedGateway implements AutoCloseable {
     public S3Endpoint endpoint(String user) {
         User.AccessKey key = key(user);
         return new S3Endpoint(
-                uri, key.accessKey(), key.secretKey(), gateway.objects().region());
+                uri,
+                key.accessKey(),
+                key.secretKey(),
+                gateway.objects().metadata().multisite().region());
     }
 
     private User.AccessKey key(String user) {
@@ -210,7 +213,12 @@ public final class EmbeddedGateway implements AutoCloseable {
         }
         await(() -> {
             Instant next = clock.advance(amount).plusMillis(1);
-            return new LifecycleWorker(gateway.objects(), Duration.ofDays(1))
+            return new LifecycleWorker(
+                            gateway.objects().metadata(),
+                            gateway.objects().storage(),
+                            gateway.objects().ids(),
+                            gateway.objects().background(),
+                            Duration.ofDays(1))
                     .processAll()
                     .thenRunAsync(() -> {}, task -> reactor.schedule(Duration.between(Instant.now(), next), task));
         });

@@ -54,11 +54,21 @@ record S3Provisioning(
 
     CompletableFuture<?> owner(User.AccessKey key, Reactor reactor) {
         if (file != null) {
-            return new StartupProvisioning(gateway, reactor, UserAdmin.UserDefaults.NONE, file, "").applyWithRoot(key);
+            return new StartupProvisioning(
+                            gateway.metadata(),
+                            gateway.storage(),
+                            gateway.keys(),
+                            gateway.ids(),
+                            gateway.background(),
+                            reactor,
+                            UserAdmin.UserDefaults.NONE,
+                            file,
+                            "")
+                    .applyWithRoot(key);
         }
         User owner = UserCaps.withAll(new User(OWNER, "Test").withKey(key));
         return hasAccount
-                ? new AccountRegistry(gateway)
+                ? new AccountRegistry(gateway.metadata(), gateway.ids())
                         .create(EmbeddedGateway.ACCOUNT, "", "", "")
                         .thenCompose(account -> store(AccountRegistry.withRoot(member(owner), true)))
                 : store(owner);
@@ -82,9 +92,9 @@ record S3Provisioning(
     }
 
     CompletableFuture<?> role(String name, IdentityPolicies policies) {
-        return IamEntityRegistry.roles(gateway)
+        return IamEntityRegistry.roles(gateway.settings())
                 .create(new Role(
-                        gateway.uniqueName(),
+                        gateway.ids().unique(),
                         "",
                         EmbeddedGateway.ACCOUNT,
                         "/",
@@ -102,7 +112,7 @@ record S3Provisioning(
     CompletableFuture<?> bucket(String name, Versioning versioning) {
         String owner = hasAccount ? EmbeddedGateway.ACCOUNT : file == null ? OWNER : User.FIRST;
         Bucket draft = new Bucket("", name, "", owner, Instant.EPOCH, versioning, false, Bytes.EMPTY, Map.of());
-        return DefaultOwnership.ofNewBuckets(gateway)
+        return DefaultOwnership.ofNewBuckets(gateway.settings())
                 .thenCompose(ownership -> gateway.buckets().create(ownership.storedIn(draft)))
                 .thenAccept(created -> {
                     if (created == null) {

@@ -74,8 +74,14 @@ public record LayoutChange(Layout layout, boolean isDryRun, Duration uploadWait,
     }
 
     private void run(ClusterAdmin admin, LayoutPlan plan, GatewayStorageLayer gateway) {
-        PoolMigration migration =
-                Futures.await(PoolMigration.plan(gateway, PoolMigration.STANDARD, plan.pool(), out::println));
+        PoolMigration migration = Futures.await(PoolMigration.plan(
+                gateway.metadata(),
+                gateway.storage(),
+                gateway.ids(),
+                gateway.background(),
+                PoolMigration.STANDARD,
+                plan.pool(),
+                out::println));
         JsonNode pools = admin.ask(ClusterCommand.of("df")).path("pools");
         Futures.await(migration.checkSpace(space -> {
             space.assumePool(plan.pool(), layout.size(), 1.0 / layout.k());

@@ -1,7 +1,7 @@
 package io.spirula.rgw.admin;
 
 import io.spirula.common.http.GuessableSecrets;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.User;
 import io.spirula.rgw.storage.User.AccessKey;
 import io.spirula.rgw.storage.UserSettingNames;
@@ -11,7 +11,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Adds keys to users and removes them. */
-record AccessKeyEditor(GatewayStorageLayer gateway, AdminParameters parameters) {
+record AccessKeyEditor(IdGenerator ids, AdminParameters parameters) {
     private static final int ACCESS_KEY_CHARACTERS = 20;
     private static final int SECRET_KEY_CHARACTERS = 40;
 
@@ -85,6 +85,6 @@ record AccessKeyEditor(GatewayStorageLayer gateway, AdminParameters parameters) 
     }
 
     private String random(int characters) {
-        return (gateway.uniqueName() + gateway.uniqueName()).substring(0, characters);
+        return (ids.unique() + ids.unique()).substring(0, characters);
     }
 }

@@ -1,19 +1,22 @@
 package io.spirula.rgw.admin;
 
+import io.spirula.common.env.Clock;
 import io.spirula.common.format.Formatter;
 import io.spirula.rgw.iam.AccountRegistry;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.Quota;
 import io.spirula.rgw.storage.User;
+import io.spirula.rgw.storage.UserRegistry;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Implements {@code radosgw-admin account create}, {@code get} and {@code rm}, with the options and output of Ceph 19.
  */
-public record AccountAdmin(GatewayStorageLayer gateway, AccountRegistry accounts) {
-    public AccountAdmin(GatewayStorageLayer gateway) {
-        this(gateway, new AccountRegistry(gateway));
+public record AccountAdmin(UserRegistry users, Clock clock, AccountRegistry accounts) {
+    public AccountAdmin(GatewayMetadata metadata, IdGenerator ids) {
+        this(metadata.users(), ids.clock(), new AccountRegistry(metadata, ids));
     }
 
     /** Creates an IAM account. The ID defaults to a random one, and the name to the ID. */
@@ -29,7 +32,7 @@ public record AccountAdmin(GatewayStorageLayer gateway, AccountRegistry accounts
     public CompletableFuture<User> find(AdminParameters parameters) {
         CompletableFuture<@Nullable User> found = parameters.has("account-id")
                 ? accounts.find(parameters.text("account-id"))
-                : gateway.users().findAccount(parameters.text("tenant"), parameters.text("account-name"));
+                : users.findAccount(parameters.text("tenant"), parameters.text("account-name"));
         return found.thenApply(account -> AdminError.NO_SUCH_ENTRY.throwIfNull(account, "the account does not exist"));
     }
 
@@ -53,13 +56,12 @@ public record AccountAdmin(GatewayStorageLayer gateway, AccountRegistry accounts
     }
 
     private CompletableFuture<User> join(User user, User account) {
-        return gateway.users().findMember(account.id(), user.displayName()).thenApply(other -> {
+        return users.findMember(account.id(), user.displayName()).thenApply(other -> {
             if (!account.tenant().equals(user.tenant())) {
                 throw AdminError.INVALID.exception("the user's tenant is not that of the account");
             }
             AdminError.USER_EXISTS.throwIf(other != null, "the account has a user with this display name");
-            return AccountRegistry.member(
-                    user, account.id(), "/", gateway.clock().now());
+            return AccountRegistry.member(user, account.id(), "/", clock.now());
         });
     }
 

@@ -9,7 +9,9 @@ import io.spirula.rgw.repair.BucketIndexRepair;
 import io.spirula.rgw.repair.RepairProgress;
 import io.spirula.rgw.replication.ReplicationConfiguration;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.Quota;
 import io.spirula.rgw.storage.StorageUsage;
@@ -22,7 +24,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Shows, changes and removes buckets. Errors have the texts of Ceph's radosgw-admin. */
-public record BucketAdmin(GatewayStorageLayer gateway) {
+public record BucketAdmin(GatewayMetadata metadata, ObjectStorage storage, IdGenerator ids) {
     private static final String NOT_FOUND = "(2) No such file or directory";
 
     /** Returns the bucket that the parameters name as BUCKET or TENANT/BUCKET. */
@@ -30,7 +32,7 @@ public record BucketAdmin(GatewayStorageLayer gateway) {
         String name = parameters.text("bucket");
         int slash = name.indexOf('/');
         String tenant = slash < 0 ? parameters.text("tenant") : name.substring(0, slash);
-        return gateway.buckets().find(tenant, name.substring(slash + 1)).thenApply(bucket -> {
+        return metadata.buckets().find(tenant, name.substring(slash + 1)).thenApply(bucket -> {
             if (bucket == null) {
                 throw missing;
             }
@@ -42,11 +44,11 @@ public record BucketAdmin(GatewayStorageLayer gateway) {
     public CompletableFuture<Void> each(AdminParameters parameters, Function<Bucket, CompletableFuture<Void>> visitor) {
         String id = parameters.user();
         return id.isEmpty()
-                ? gateway.buckets().each(visitor)
-                : gateway.users()
+                ? metadata.buckets().each(visitor)
+                : metadata.users()
                         .find(id)
                         .thenApply(user -> AdminError.NO_SUCH_USER.throwIfNull(user, "could not find user: %s", id))
-                        .thenCompose(user -> gateway.buckets().each(user, visitor));
+                        .thenCompose(user -> metadata.buckets().each(user, visitor));
     }
 
     /** Returns a bucket's name as radosgw-admin prints it: BUCKET or TENANT/BUCKET. */
@@ -63,17 +65,17 @@ public record BucketAdmin(GatewayStorageLayer gateway) {
     }
 
     private boolean hasObjectsHere(Bucket bucket) {
-        return gateway.location(bucket).elsewhere() == null;
+        return metadata.multisite().location(bucket).elsewhere() == null;
     }
 
     /** Writes a bucket's statistics. They have no usage if its objects are in another zone group. */
     public CompletableFuture<Void> statistics(Bucket bucket, Formatter out) {
-        return gateway.buckets().usage(bucket).thenAccept(usage -> write(bucket, usage, out));
+        return metadata.buckets().usage(bucket).thenAccept(usage -> write(bucket, usage, out));
     }
 
     /** Writes the {@link #statistics} from the summary of a large index, for callers that poll. */
     public CompletableFuture<Void> recentStatistics(Bucket bucket, Formatter out) {
-        return gateway.store()
+        return storage.store()
                 .table(bucket.table())
                 .recentCounters()
                 .thenAccept(counters -> write(bucket, StorageUsage.of(counters.value()), out));
@@ -93,7 +95,7 @@ public record BucketAdmin(GatewayStorageLayer gateway) {
         String message = NOT_FOUND + ": failed to fetch bucket info for bucket=" + parameters.text("bucket");
         return find(parameters, AdminError.NO_SUCH_ENTRY.exception(message))
                 .thenApply(check)
-                .thenCompose(bucket -> gateway.users().find(parameters.user()).thenCompose(user -> {
+                .thenCompose(bucket -> metadata.users().find(parameters.user()).thenCompose(user -> {
                     if (user == null) {
                         throw AdminError.NO_SUCH_ENTRY.exception(NOT_FOUND + ": failed to fetch user info");
                     }
@@ -102,7 +104,7 @@ public record BucketAdmin(GatewayStorageLayer gateway) {
                             NOT_FOUND + ": the bucket has another ID");
                     String name = parameters.text("bucket-new-name");
                     Bucket moved = bucket.moved(user, name.isEmpty() ? bucket.name() : name);
-                    return gateway.users().find(bucket.owner()).thenCompose(former -> move(bucket, former, moved));
+                    return metadata.users().find(bucket.owner()).thenCompose(former -> move(bucket, former, moved));
                 }));
     }
 
@@ -115,7 +117,7 @@ public record BucketAdmin(GatewayStorageLayer gateway) {
         Bucket moved = after.withDocument(
                 PrincipalBindings.OF_FORMER_OWNERS,
                 owners.without(PrincipalName.ofUserId(after.owner())).toStored());
-        return gateway.buckets().move(before, moved).thenApply(done -> {
+        return metadata.buckets().move(before, moved).thenApply(done -> {
             AdminError.BUCKET_EXISTS.throwUnless(
                     done, "(17) File exists: the name is taken, or the bucket was changed meanwhile");
             return moved;
@@ -127,9 +129,9 @@ public record BucketAdmin(GatewayStorageLayer gateway) {
      */
     public CompletableFuture<Long> changeOwner(AdminParameters parameters) {
         return link(parameters, this::requireObjectsHere)
-                .thenCompose(bucket -> new BucketObjectWalker(gateway.objects(bucket)).each(entry -> {
+                .thenCompose(bucket -> new BucketObjectWalker(storage.objects(bucket)).each(entry -> {
                     UnaryOperator<ObjectVersion> edit = version -> version.withOwner(bucket.owner());
-                    return gateway.objects(bucket)
+                    return storage.objects(bucket)
                             .update(entry.key(), entry.version().id(), edit);
                 }));
     }
@@ -139,7 +141,7 @@ public record BucketAdmin(GatewayStorageLayer gateway) {
         AdminException missing = AdminError.NO_SUCH_ENTRY.exception(NOT_FOUND);
         return find(parameters, missing).thenCompose(bucket -> {
             AdminError.INVALID.throwUnless(bucket.owner().equals(parameters.user()), "(22) Invalid argument");
-            return gateway.buckets().unlink(bucket);
+            return metadata.buckets().unlink(bucket);
         });
     }
 
@@ -150,14 +152,14 @@ public record BucketAdmin(GatewayStorageLayer gateway) {
      */
     public CompletableFuture<Void> purge(Bucket bucket, Consumer<String> progress) {
         if (bucket.document(ReplicationConfiguration.DOCUMENT) != null) {
-            return gateway.buckets()
+            return metadata.buckets()
                     .update(bucket, now -> now.withDocument(ReplicationConfiguration.DOCUMENT, null))
                     .thenCompose(updated -> purge(updated, progress));
         }
-        BucketIndexRepair repair =
-                new BucketIndexRepair(gateway, bucket, new RepairProgress(gateway.clock(), progress));
+        BucketIndexRepair repair = new BucketIndexRepair(
+                metadata.multisite(), storage, ids, bucket, new RepairProgress(ids.clock(), progress));
         return repair.rebuild(true)
-                .thenCompose(x -> new BucketObjectWalker(gateway.objects(bucket)).purge())
+                .thenCompose(x -> new BucketObjectWalker(storage.objects(bucket)).purge())
                 .thenCompose(x -> repair.eachDoubtful(Bytes.EMPTY, repair::delete));
     }
 
@@ -172,14 +174,14 @@ public record BucketAdmin(GatewayStorageLayer gateway) {
                 .thenCompose(bucket -> (parameters.isOn("purge-objects")
                                 ? purge(bucket, progress)
                                 : CompletableFuture.<Void>completedFuture(null))
-                        .thenCompose(x -> gateway.buckets().remove(bucket)));
+                        .thenCompose(x -> metadata.buckets().remove(bucket)));
     }
 
     /** Removes an object. */
     public CompletableFuture<Void> removeObject(AdminParameters parameters) {
         AdminException missing = AdminError.NO_SUCH_ENTRY.exception(NOT_FOUND);
         return find(parameters, missing)
-                .thenCompose(bucket -> gateway.objects(bucket)
+                .thenCompose(bucket -> storage.objects(bucket)
                         .delete(Bytes.of(parameters.text("object")), null, bucket.owner(), version -> {
                             AdminError.NO_SUCH_ENTRY.throwIf(version == null, NOT_FOUND);
                         })
@@ -207,7 +209,7 @@ public record BucketAdmin(GatewayStorageLayer gateway) {
         String message = "could not get bucket info for bucket=" + parameters.text("bucket") + ": " + NOT_FOUND;
         return find(parameters, AdminError.NO_SUCH_ENTRY.exception(message))
                 .thenCompose(bucket ->
-                        gateway.buckets().update(bucket, b -> b.withDocument(name, change.apply(b.document(name)))))
+                        metadata.buckets().update(bucket, b -> b.withDocument(name, change.apply(b.document(name)))))
                 .thenAccept(x -> {});
     }
 }

@@ -8,7 +8,10 @@ import io.spirula.rgw.repair.BucketIndexRepair.RebuildResult;
 import io.spirula.rgw.repair.DoubtfulObject;
 import io.spirula.rgw.repair.RepairProgress;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.BucketRegistry;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.StorageUsage;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreRepair.DamagedRange;
@@ -26,7 +29,8 @@ import java.util.function.Consumer;
 public final class BucketCheck {
     private static final long DEFAULT_MAX_ENTRIES = 1000;
 
-    private final GatewayStorageLayer gateway;
+    private final BucketRegistry buckets;
+    private final ObjectStorage storage;
     private final Bucket bucket;
     private final AdminParameters parameters;
     private final RepairProgress progress;
@@ -38,12 +42,19 @@ public final class BucketCheck {
     private long doubtful;
 
     /** Prepares a check that passes its progress to {@code lines}. */
-    public BucketCheck(GatewayStorageLayer gateway, Bucket bucket, AdminParameters parameters, Consumer<String> lines) {
-        this.gateway = gateway;
+    public BucketCheck(
+            GatewayMetadata metadata,
+            ObjectStorage storage,
+            IdGenerator ids,
+            Bucket bucket,
+            AdminParameters parameters,
+            Consumer<String> lines) {
+        this.buckets = metadata.buckets();
+        this.storage = storage;
         this.bucket = bucket;
         this.parameters = parameters;
-        progress = new RepairProgress(gateway.clock(), lines);
-        repair = new BucketIndexRepair(gateway, bucket, progress);
+        progress = new RepairProgress(ids.clock(), lines);
+        repair = new BucketIndexRepair(metadata.multisite(), storage, ids, bucket, progress);
     }
 
     /** Runs the check and writes its report. Returns false if the index is still damaged. */
@@ -121,7 +132,7 @@ public final class BucketCheck {
 
     private CompletableFuture<Void> report(Formatter out) {
         StorageUsage.Sum sum = new StorageUsage.Sum();
-        return new BucketObjectWalker(gateway.objects(bucket))
+        return new BucketObjectWalker(storage.objects(bucket))
                 .each(entry -> {
                     if (!entry.version().deleteMarker()) {
                         sum.add(StorageUsage.ofObject(entry.version().size()));
@@ -129,7 +140,7 @@ public final class BucketCheck {
                     progress.advance("versions listed", 1);
                     return CompletableFuture.completedFuture(null);
                 })
-                .thenCompose(x -> gateway.buckets().usage(bucket))
+                .thenCompose(x -> buckets.usage(bucket))
                 .thenAccept(usage -> {
                     BucketInfoDocument document = new BucketInfoDocument(out);
                     out.openObject("").openArray("invalid_multipart_entries").close();

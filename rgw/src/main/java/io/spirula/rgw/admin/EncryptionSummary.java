@@ -3,7 +3,7 @@ package io.spirula.rgw.admin;
 import io.spirula.rgw.keyring.KeyPurpose;
 import io.spirula.rgw.keyring.KeySet;
 import io.spirula.rgw.keyring.RingKey;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.EncryptionKeys;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,9 +12,9 @@ public final class EncryptionSummary {
     private EncryptionSummary() {}
 
     /** Returns the sentences for the key ring as the gateway has last read it. */
-    public static List<String> of(GatewayStorageLayer gateway) {
-        KeySet keys = gateway.keyRing().store().known();
-        String wrappedBy = gateway.keyRing().store().wrappedBy();
+    public static List<String> of(EncryptionKeys encryption) {
+        KeySet keys = encryption.keyRing().store().known();
+        String wrappedBy = encryption.keyRing().store().wrappedBy();
         boolean hasRing = keys.primary(KeyPurpose.SSE).isPresent();
         List<String> lines = new ArrayList<>();
         lines.add(
@@ -39,7 +39,7 @@ public final class EncryptionSummary {
                 .ifPresent(state ->
                         lines.add("A rotation has not ended. If it was interrupted, run 'radosgw-admin keyring "
                                 + (state == RingKey.State.PENDING ? "rotate" : "rewrap") + "'."));
-        String all = gateway.encryption().encryptAll();
+        String all = encryption.settings().encryptAll();
         lines.add(
                 all == null
                         ? "S3 objects are NOT encrypted unless their request or bucket asks for it. The option"

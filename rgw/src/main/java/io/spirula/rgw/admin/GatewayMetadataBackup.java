@@ -17,7 +17,11 @@ import io.spirula.rgw.keyring.KeySet;
 import io.spirula.rgw.keyring.KeySetStore;
 import io.spirula.rgw.repair.MissingIndexSearch;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.BucketRegistry;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
+import io.spirula.rgw.storage.MultisiteLink;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.User;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
@@ -70,7 +74,7 @@ public record GatewayMetadataBackup(List<Entry> entries) {
                 .orElseThrow(() -> new MalformedInput("has records of another release: restore it with that one"));
     }
 
-    /** Creates a backup from the table {@link GatewayStorageLayer#ROOT}. The table may change concurrently. */
+    /** Creates a backup from the table {@link GatewayMetadata#ROOT}. The table may change concurrently. */
     public static CompletableFuture<GatewayMetadataBackup> take(Table root) {
         List<Entry> entries = new ArrayList<>();
         Function<TableSection, CompletableFuture<Void>> read =
@@ -125,32 +129,39 @@ public record GatewayMetadataBackup(List<Entry> entries) {
      * <p>The lists of buckets that await garbage collection are not restored. They include buckets that were being
      * created during the backup, and garbage collection would remove the indexes of those buckets.
      */
-    public CompletableFuture<GatewayMetadataBackup> restore(GatewayStorageLayer gateway) {
-        return decrypted(gateway.keyRing())
-                .thenCompose(plain -> plain.restoreRecords(gateway, new SessionEpochs(gateway)));
+    public CompletableFuture<GatewayMetadataBackup> restore(
+            GatewayMetadata metadata, ObjectStorage storage, IdGenerator idGenerator) {
+        return decrypted(metadata.keyRing())
+                .thenCompose(
+                        plain -> plain.restoreRecords(metadata, storage, idGenerator, new SessionEpochs(idGenerator)));
     }
 
-    private CompletableFuture<GatewayMetadataBackup> restoreRecords(GatewayStorageLayer gateway, SessionEpochs epochs) {
+    private CompletableFuture<GatewayMetadataBackup> restoreRecords(
+            GatewayMetadata metadata, ObjectStorage storage, IdGenerator idGenerator, SessionEpochs epochs) {
         List<Entry> restored = new ArrayList<>();
-        return take(gateway.store().table(GatewayStorageLayer.ROOT))
-                .thenCompose(present -> restoreKeys(gateway, present).thenCompose(x -> {
+        return take(storage.store().table(GatewayMetadata.ROOT))
+                .thenCompose(present -> restoreKeys(metadata, present).thenCompose(x -> {
                     Set<String> ids = present.in(TableSection.BUCKET).stream()
                             .map(entry -> Bucket.CODEC.fromBytes(entry.value).id())
                             .collect(Collectors.toSet());
-                    return markLostIndexes(gateway, present, ids)
+                    return markLostIndexes(metadata.multisite(), storage, idGenerator, present, ids)
                             .thenCompose(y -> AsyncLoop.each(
                                     entries,
                                     PARALLEL,
-                                    entry -> restore(gateway, entry, ids, epochs)
+                                    entry -> restore(metadata, entry, ids, epochs)
                                             .thenApply(held -> held && restored.add(entry))));
                 }))
-                .thenCompose(x -> restoreRealm(gateway))
+                .thenCompose(x -> restoreRealm(metadata))
                 .thenApply(x -> new GatewayMetadataBackup(restored));
     }
 
     /** Keeps the buckets that will be restored from getting an empty index in place of a lost one. */
     private CompletableFuture<Void> markLostIndexes(
-            GatewayStorageLayer gateway, GatewayMetadataBackup present, Set<String> ids) {
+            MultisiteLink multisite,
+            ObjectStorage storage,
+            IdGenerator idGenerator,
+            GatewayMetadataBackup present,
+            Set<String> ids) {
         Set<CellAddress> taken =
                 present.in(TableSection.BUCKET).stream().map(Entry::cell).collect(Collectors.toSet());
         List<Bucket> buckets = in(TableSection.BUCKET).stream()
@@ -158,9 +169,9 @@ public record GatewayMetadataBackup(List<Entry> entries) {
                 .map(entry -> Bucket.CODEC.fromBytes(entry.value).withOnly())
                 .filter(bucket -> !ids.contains(bucket.id()))
                 .toList();
-        return gateway.store()
+        return storage.store()
                 .repair()
-                .map(driver -> new MissingIndexSearch(gateway, driver).markLost(buckets))
+                .map(driver -> new MissingIndexSearch(multisite, storage, idGenerator, driver).markLost(buckets))
                 .orElseGet(CompletableFuture::allOf);
     }
 
@@ -169,7 +180,7 @@ public record GatewayMetadataBackup(List<Entry> entries) {
      * indexes. Restoring such a backup is unsafe: the peer zones would take this cluster for that zone, and assume that
      * it already holds the zone's objects.
      */
-    public CompletableFuture<Boolean> isOfAnotherZone(GatewayStorageLayer gateway) {
+    public CompletableFuture<Boolean> isOfAnotherZone(BucketRegistry bucketRegistry) {
         CellAddress self = ZoneConfigStore.cell(ZoneConfigStore.SELF);
         List<Entry> buckets = in(TableSection.BUCKET);
         if (buckets.isEmpty() || in(ZoneConfigStore.ROW).stream().noneMatch(entry -> entry.cell.equals(self))) {
@@ -177,12 +188,12 @@ public record GatewayMetadataBackup(List<Entry> entries) {
         }
         return AsyncLoop.all(
                 buckets,
-                bucket ->
-                        hasIndex(gateway, Bucket.CODEC.fromBytes(bucket.value)).thenApply(has -> !has));
+                bucket -> hasIndex(bucketRegistry, Bucket.CODEC.fromBytes(bucket.value))
+                        .thenApply(has -> !has));
     }
 
-    private static CompletableFuture<Boolean> hasIndex(GatewayStorageLayer gateway, Bucket bucket) {
-        return gateway.buckets()
+    private static CompletableFuture<Boolean> hasIndex(BucketRegistry bucketRegistry, Bucket bucket) {
+        return bucketRegistry
                 .usage(bucket)
                 .thenApply(usage -> true)
                 .exceptionallyCompose(FutureFailures.orElse(StoreException.Damaged.class, true))
@@ -193,8 +204,8 @@ public record GatewayMetadataBackup(List<Entry> entries) {
      * Adds the backup's keys to the ring. A master key returns to its own record only if other zones of the backup's
      * realm may still use it. Fails if objects may then need another master key.
      */
-    private CompletableFuture<?> restoreKeys(GatewayStorageLayer gateway, GatewayMetadataBackup present) {
-        KeyRing ring = gateway.keyRing();
+    private CompletableFuture<?> restoreKeys(GatewayMetadata metadata, GatewayMetadataBackup present) {
+        KeyRing ring = metadata.keyRing();
 
         boolean hasBuckets = !present.in(TableSection.BUCKET).isEmpty();
         boolean needsRecord = masterKey().isPresent()
@@ -209,7 +220,7 @@ public record GatewayMetadataBackup(List<Entry> entries) {
         CompletableFuture<?> recorded = !needsRecord
                 ? CompletableFuture.allOf()
                 : (hasBuckets ? CompletableFuture.allOf() : ring.reset())
-                        .thenCompose(x -> gateway.root()
+                        .thenCompose(x -> metadata.root()
                                 .commit(new RowCompareAndSet(KeyRing.MASTER_KEY_ROW)
                                         .replace(
                                                 KeyRing.MASTER_KEY,
@@ -230,32 +241,32 @@ public record GatewayMetadataBackup(List<Entry> entries) {
      * @param epochs keeps the sessions of restored users and roles from returning
      */
     private static CompletableFuture<Boolean> restore(
-            GatewayStorageLayer gateway, Entry entry, Set<String> ids, SessionEpochs epochs) {
+            GatewayMetadata metadata, Entry entry, Set<String> ids, SessionEpochs epochs) {
         if (entry.cell.section() == TableSection.USER) {
-            return gateway.users().replace(null, epochs.renewed(User.CODEC.fromBytes(entry.value)));
+            return metadata.users().replace(null, epochs.renewed(User.CODEC.fromBytes(entry.value)));
         }
         if (entry.cell.section() == TableSection.BUCKET) {
             Bucket bucket = Bucket.CODEC.fromBytes(entry.value);
             return ids.contains(bucket.id())
                     ? completedFuture(false)
-                    : gateway.buckets().restore(bucket);
+                    : metadata.buckets().restore(bucket);
         }
         if (!entry.row.startsWith(SETTINGS) || entry.row.equals(KeyRing.MASTER_KEY_ROW)) {
             return completedFuture(false);
         }
         IamEntityRegistry<?> entities =
-                IamEntityRegistry.ofKind(gateway, entry.row.utf8().substring(SETTINGS.size()));
+                IamEntityRegistry.ofKind(metadata.settings(), entry.row.utf8().substring(SETTINGS.size()));
         if (entities != null) {
             return entities.restore(entry.cell.column().utf8(), entry.value.utf8(), epochs);
         }
-        return gateway.root().commit(new RowCompareAndSet(entry.row).replace(entry.cell, null, entry.value));
+        return metadata.root().commit(new RowCompareAndSet(entry.row).replace(entry.cell, null, entry.value));
     }
 
     /**
      * Restores the multisite period and this zone's identity atomically. Returns false, and changes nothing, if the
      * zone already has a realm or the backup has none.
      */
-    private CompletableFuture<Boolean> restoreRealm(GatewayStorageLayer gateway) {
+    private CompletableFuture<Boolean> restoreRealm(GatewayMetadata metadata) {
         RowCompareAndSet change =
                 new RowCompareAndSet(ZoneConfigStore.ROW).expect(ZoneConfigStore.cell(ZoneConfigStore.PERIOD), null);
         in(ZoneConfigStore.ROW).forEach(entry -> change.put(entry.cell, entry.value));
@@ -268,7 +279,7 @@ public record GatewayMetadataBackup(List<Entry> entries) {
                 .filter(entry -> entry.cell.equals(ZoneConfigStore.cell(ZoneConfigStore.PERIOD)))
                 .map(entry -> ZoneJson.read(entry.value, Period.class).id())
                 .forEach(period -> change.put(ZoneConfigStore.cell(ZoneConfigStore.RESTORED), ZoneJson.write(period)));
-        return change.putsValues() ? gateway.root().commit(change) : completedFuture(false);
+        return change.putsValues() ? metadata.root().commit(change) : completedFuture(false);
     }
 
     private List<Entry> in(TableSection section) {

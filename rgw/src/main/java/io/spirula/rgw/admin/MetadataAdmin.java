@@ -5,7 +5,9 @@ import io.spirula.common.format.TimeFormats;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.LoopStep;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.Quota;
 import io.spirula.rgw.storage.User;
 import java.time.Instant;
@@ -17,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** Implements {@code radosgw-admin metadata list} and {@code metadata get}, with keys such as {@code user:alice}. */
-public record MetadataAdmin(GatewayStorageLayer gateway) {
+public record MetadataAdmin(GatewayMetadata metadata, ObjectStorage storage, IdGenerator ids) {
     private static final int PAGE = 1000;
     private static final List<String> SECTIONS = List.of("bucket", "bucket.instance", "otp", "user");
 
@@ -80,7 +82,7 @@ public record MetadataAdmin(GatewayStorageLayer gateway) {
                 boolean instances = section.equals("bucket.instance");
                 int slash = after.indexOf('/');
                 int id = after.indexOf(':');
-                yield gateway.buckets()
+                yield metadata.buckets()
                         .list(
                                 after.substring(0, Math.max(0, slash)),
                                 after.substring(slash + 1, id < 0 ? after.length() : id),
@@ -97,7 +99,7 @@ public record MetadataAdmin(GatewayStorageLayer gateway) {
     private CompletableFuture<List<String>> users(boolean accounts, String after, int max) {
         return AsyncLoop.iterate(
                 after,
-                last -> gateway.users().list(last, max).thenApply(page -> {
+                last -> metadata.users().list(last, max).thenApply(page -> {
                     List<String> ids = page.stream()
                             .filter(user -> user.isAccount() == accounts)
                             .map(User::id)
@@ -114,7 +116,7 @@ public record MetadataAdmin(GatewayStorageLayer gateway) {
         String name = key.substring(colon + 1);
         return switch (colon < 0 ? "" : key.substring(0, colon)) {
             case "user" ->
-                gateway.users().find(name).thenAccept(user -> {
+                metadata.users().find(name).thenAccept(user -> {
                     if (user == null) {
                         throw missing();
                     }
@@ -146,7 +148,7 @@ public record MetadataAdmin(GatewayStorageLayer gateway) {
     }
 
     private CompletableFuture<Bucket> find(String name) {
-        return new BucketAdmin(gateway).find(new AdminParameters(Map.of("bucket", name)), missing());
+        return new BucketAdmin(metadata, storage, ids).find(new AdminParameters(Map.of("bucket", name)), missing());
     }
 
     private static void record(String key, Instant modified, Formatter out) {

@@ -1,14 +1,14 @@
 package io.spirula.rgw.admin;
 
 import io.spirula.rgw.iam.ServiceAccount;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.User;
 import io.spirula.rgw.storage.UserSettingNames;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Creates, changes and removes subusers: names with keys of their own, which may be allowed to do less. */
-public record SubuserAdmin(GatewayStorageLayer gateway, UserAdmin users) {
+public record SubuserAdmin(IdGenerator ids, UserAdmin users) {
     private static String setting(AdminParameters parameters) {
         AdminError.INVALID.throwIf(parameters.subuser().isEmpty(), "unable to parse request, empty subuser name");
         return UserSettingNames.SUBUSER + parameters.subuser();
@@ -34,7 +34,7 @@ public record SubuserAdmin(GatewayStorageLayer gateway, UserAdmin users) {
         AdminError.INVALID.throwIf(
                 type.equals("swift") && parameters.has("access-key"), "an access key needs the key type s3");
         AccessKeyEditor key =
-                new AccessKeyEditor(gateway, parameters.with("key-type", type).with("gen-secret", ""));
+                new AccessKeyEditor(ids, parameters.with("key-type", type).with("gen-secret", ""));
         return users.edit(parameters.user(), UserAdmin.notLoaded(), user -> {
             String before = user.settings().get(setting);
             AdminError.INVALID.throwIf(
@@ -47,7 +47,7 @@ public record SubuserAdmin(GatewayStorageLayer gateway, UserAdmin users) {
     public CompletableFuture<User> modify(AdminParameters parameters) {
         String setting = setting(parameters);
         String access = access(parameters);
-        AccessKeyEditor key = new AccessKeyEditor(gateway, parameters);
+        AccessKeyEditor key = new AccessKeyEditor(ids, parameters);
         return users.edit(parameters.user(), UserAdmin.notLoaded(), user -> {
             if (!user.settings().containsKey(setting)) {
                 throw AdminError.NO_SUCH_SUBUSER.exception("unable to modify subuser, subuser does not exist");

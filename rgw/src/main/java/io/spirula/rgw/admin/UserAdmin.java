@@ -16,7 +16,9 @@ import io.spirula.rgw.notification.TopicRegistry;
 import io.spirula.rgw.policy.OperationMask;
 import io.spirula.rgw.ratelimit.RateLimit;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.Quota;
 import io.spirula.rgw.storage.User;
 import io.spirula.rgw.storage.UserSettingNames;
@@ -31,7 +33,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Creates, changes and removes users. Errors have the texts of Ceph's radosgw-admin. */
-public record UserAdmin(GatewayStorageLayer gateway, UserDefaults defaults) {
+public record UserAdmin(GatewayMetadata metadata, ObjectStorage storage, IdGenerator ids, UserDefaults defaults) {
     private static final int MAX_ATTEMPTS = 20;
     private static final String NOT_LOADED = "user info was not populated";
 
@@ -67,20 +69,20 @@ public record UserAdmin(GatewayStorageLayer gateway, UserDefaults defaults) {
     }
 
     public SubuserAdmin subusers() {
-        return new SubuserAdmin(gateway, this);
+        return new SubuserAdmin(ids, this);
     }
 
     /** Returns the user that the parameters name by id or access key. */
     public CompletableFuture<User> find(AdminParameters parameters) {
         String key = parameters.text("access-key");
         CompletableFuture<@Nullable User> found = parameters.user().isEmpty() && !key.isEmpty()
-                ? gateway.users().findByKey(key)
-                : gateway.users().find(parameters.user());
+                ? metadata.users().findByKey(key)
+                : metadata.users().find(parameters.user());
         return found.thenApply(user -> AdminError.USER_NOT_LOADED.throwIfNull(user, "no user info saved"));
     }
 
     public CompletableFuture<User> create(AdminParameters parameters) {
-        AccessKeyEditor key = new AccessKeyEditor(gateway, parameters);
+        AccessKeyEditor key = new AccessKeyEditor(ids, parameters);
         String id = parameters.user();
         if (parameters.text("display-name").isEmpty()) {
             throw invalidParameters("no display name specified");
@@ -88,29 +90,28 @@ public record UserAdmin(GatewayStorageLayer gateway, UserDefaults defaults) {
         if (id.isEmpty() || id.equals("anonymous")) {
             throw invalidParameters("unable to perform operations on the anonymous user");
         }
-        return gateway.users().find(id).thenCompose(existing -> {
+        return metadata.users().find(id).thenCompose(existing -> {
             if (existing != null) {
                 throw AdminError.USER_EXISTS.exception("unable to parse parameters, user: " + id + " exists");
             }
             User user =
                     apply(defaults.newUser(id, parameters.text("display-name")), parameters, "unable to create user");
-            AccessKeyEditor wanted = key.isWanted()
-                    ? key
-                    : new AccessKeyEditor(gateway, new AdminParameters(Map.of("gen-access-key", "")));
+            AccessKeyEditor wanted =
+                    key.isWanted() ? key : new AccessKeyEditor(ids, new AdminParameters(Map.of("gen-access-key", "")));
             User complete = key.isWanted() || parameters.isOn("generate-key", true)
                     ? during("unable to create user, unable to create access key", wanted::add, user)
                     : user;
-            return new AccountAdmin(gateway).join(complete, parameters).thenCompose(this::add);
+            return new AccountAdmin(metadata, ids).join(complete, parameters).thenCompose(this::add);
         });
     }
 
     private CompletableFuture<User> add(User draft) {
-        User user = draft.withSetting(UserSettingNames.INCARNATION, gateway.uniqueName());
+        User user = draft.withSetting(UserSettingNames.INCARNATION, ids.unique());
         return checkAliases(null, user).thenCompose(x -> replace(null, user)).thenApply(x -> user);
     }
 
     private CompletableFuture<Void> replace(@Nullable User before, @Nullable User after) {
-        return gateway.users()
+        return metadata.users()
                 .replace(before, after)
                 .thenAccept(held -> AdminError.CONFLICT.throwUnless(held, "the user was modified concurrently"));
     }
@@ -168,14 +169,14 @@ public record UserAdmin(GatewayStorageLayer gateway, UserDefaults defaults) {
 
     /** Applies a change to a stored user, and retries if the user is modified concurrently. */
     public CompletableFuture<User> edit(String id, AdminException missing, UnaryOperator<User> change) {
-        return AsyncLoop.retry(attempt -> gateway.users().find(id).thenCompose(before -> {
+        return AsyncLoop.retry(attempt -> metadata.users().find(id).thenCompose(before -> {
             if (before == null) {
                 throw missing;
             }
             AdminError.CONFLICT.throwIf(attempt == MAX_ATTEMPTS, "the user is being modified concurrently");
-            User after = new SessionEpochs(gateway).afterEdit(before, change.apply(before));
+            User after = new SessionEpochs(ids).afterEdit(before, change.apply(before));
             return checkAliases(before, after)
-                    .thenCompose(x -> gateway.users().replace(before, after))
+                    .thenCompose(x -> metadata.users().replace(before, after))
                     .thenApply(held -> AttemptOutcome.doneIf(held, after));
         }));
     }
@@ -188,7 +189,7 @@ public record UserAdmin(GatewayStorageLayer gateway, UserDefaults defaults) {
                     ? "unable to parse parameters, email: " + after.email()
                             + " is the email address of an existing user"
                     : "unable to modify user, cannot add duplicate email";
-            checked = gateway.users()
+            checked = metadata.users()
                     .findByEmail(after.email())
                     .thenAccept(other -> refuseOther(other, after, AdminError.EMAIL_EXISTS, message));
         }
@@ -197,7 +198,7 @@ public record UserAdmin(GatewayStorageLayer gateway, UserDefaults defaults) {
                 String message = before == null
                         ? "unable to parse parameters, duplicate key provided"
                         : "unable to add access key, existing S3 key in RGW system:" + key.accessKey();
-                checked = checked.thenCompose(x -> gateway.users().findByKey(key.accessKey()))
+                checked = checked.thenCompose(x -> metadata.users().findByKey(key.accessKey()))
                         .thenAccept(other -> refuseOther(other, after, AdminError.KEY_EXISTS, message));
             }
         }
@@ -212,7 +213,7 @@ public record UserAdmin(GatewayStorageLayer gateway, UserDefaults defaults) {
         if (parameters.has("account-id") || parameters.has("account-root")) {
             throw invalidParameters("only new users can join an account");
         }
-        AccessKeyEditor key = new AccessKeyEditor(gateway, parameters);
+        AccessKeyEditor key = new AccessKeyEditor(ids, parameters);
         return edit(parameters.user(), notFound(), user -> {
             User changed = apply(user, parameters, "unable to modify user");
             return key.isWanted()
@@ -235,9 +236,9 @@ public record UserAdmin(GatewayStorageLayer gateway, UserDefaults defaults) {
      */
     public CompletableFuture<User> revokeSessions(AdminParameters parameters) {
         String id = parameters.user();
-        return edit(id, notFound(), new SessionEpochs(gateway)::renewed)
+        return edit(id, notFound(), new SessionEpochs(ids)::renewed)
                 .thenCompose(user -> user.isAccount()
-                        ? new SessionRevocation(gateway)
+                        ? new SessionRevocation(metadata.users(), metadata.settings(), ids)
                                 .revokeAccount(user.id())
                                 .thenApply(unused -> user)
                         : CompletableFuture.completedFuture(user));
@@ -248,13 +249,13 @@ public record UserAdmin(GatewayStorageLayer gateway, UserDefaults defaults) {
         if (parameters.user().isEmpty()) {
             throw invalidParameters("unable to perform operations on the anonymous user");
         }
-        return gateway.users().find(parameters.user()).thenCompose(user -> {
+        return metadata.users().find(parameters.user()).thenCompose(user -> {
             if (user == null) {
                 throw AdminError.NO_SUCH_USER.exception("unable to remove user, user does not exist");
             }
             return requireNoUnlinkedBucket(user)
                     .thenCompose(x -> AsyncLoop.whileTrue(() -> removeBucket(user, parameters.isOn("purge-data"))))
-                    .thenCompose(x -> new TopicRegistry(gateway).removeAllOf(user, gateway.buckets()))
+                    .thenCompose(x -> new TopicRegistry(metadata.settings()).removeAllOf(user, metadata.buckets()))
                     .thenCompose(x -> replace(user, null));
         });
     }
@@ -262,9 +263,9 @@ public record UserAdmin(GatewayStorageLayer gateway, UserDefaults defaults) {
     /** An unlinked bucket keeps its owner's ID, so the next user with that ID would own it. */
     private CompletableFuture<Void> requireNoUnlinkedBucket(User user) {
         Set<String> linked = new HashSet<>();
-        return gateway.buckets()
+        return metadata.buckets()
                 .each(user, bucket -> CompletableFuture.completedFuture(linked.add(bucket.id())))
-                .thenCompose(x -> gateway.buckets().each(bucket -> {
+                .thenCompose(x -> metadata.buckets().each(bucket -> {
                     AdminError.USER_HAS_BUCKETS.throwIf(
                             bucket.owner().equals(user.id()) && !linked.contains(bucket.id()),
                             "unable to remove user, a new user with its ID would own its unlinked bucket "
@@ -275,7 +276,7 @@ public record UserAdmin(GatewayStorageLayer gateway, UserDefaults defaults) {
 
     /** Removes one of a user's buckets with its objects. Returns false if the user has none. */
     private CompletableFuture<Boolean> removeBucket(User user, boolean allowed) {
-        return gateway.buckets().ownedBuckets(user, "", 1).thenCompose(buckets -> {
+        return metadata.buckets().ownedBuckets(user, "", 1).thenCompose(buckets -> {
             if (buckets.isEmpty()) {
                 return CompletableFuture.completedFuture(false);
             }
@@ -284,20 +285,20 @@ public record UserAdmin(GatewayStorageLayer gateway, UserDefaults defaults) {
                         "unable to remove user, must specify purge data to remove user with buckets");
             }
             Bucket bucket = buckets.getFirst();
-            return new BucketAdmin(gateway)
+            return new BucketAdmin(metadata, storage, ids)
                     .purge(bucket, line -> {})
-                    .thenCompose(x -> gateway.buckets().remove(bucket))
+                    .thenCompose(x -> metadata.buckets().remove(bucket))
                     .thenApply(x -> true);
         });
     }
 
     public CompletableFuture<User> addKey(AdminParameters parameters) {
-        AccessKeyEditor key = new AccessKeyEditor(gateway, parameters);
+        AccessKeyEditor key = new AccessKeyEditor(ids, parameters);
         return changeKey(parameters, key.isWanted() || key.isSwift(), key::add);
     }
 
     public CompletableFuture<User> removeKey(AdminParameters parameters) {
-        AccessKeyEditor key = new AccessKeyEditor(gateway, parameters);
+        AccessKeyEditor key = new AccessKeyEditor(ids, parameters);
         return changeKey(parameters, parameters.has("access-key") || key.isSwift(), key::remove);
     }
 

@@ -25,11 +25,14 @@ import io.spirula.rgw.auth.UserSecretKey;
 import io.spirula.rgw.console.ConsoleSessions.Session;
 import io.spirula.rgw.iam.CallerResolver;
 import io.spirula.rgw.iam.CredentialLookup;
+import io.spirula.rgw.keyring.KeyRing;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.User;
+import io.spirula.rgw.storage.UserRegistry;
 import io.spirula.rgw.store.StoreException;
 import java.security.MessageDigest;
 import java.time.Duration;
@@ -55,7 +58,9 @@ public final class GatewayConsole implements BlockingHttpPort.Handler, AutoClose
     private static final Duration STORE_TIMEOUT = Duration.ofSeconds(30);
     private static final int LOGIN_BYTES_MAX = 2048;
 
-    private final GatewayStorageLayer gateway;
+    private final UserRegistry users;
+    private final KeyRing keyRing;
+    private final IdGenerator ids;
     private final Reactor reactor;
     private final ConsoleSettings settings;
     private final ConsoleSessions sessions;
@@ -68,20 +73,27 @@ public final class GatewayConsole implements BlockingHttpPort.Handler, AutoClose
     /**
      * Creates a console.
      *
-     * @param reactor the reactor of {@code gateway}
+     * @param reactor the reactor of {@code metadata}
      * @param random the source of session tokens, which must be unpredictable
      */
     public GatewayConsole(
-            GatewayStorageLayer gateway, Reactor reactor, RandomGenerator random, ConsoleSettings settings) {
-        this.gateway = gateway;
+            GatewayMetadata metadata,
+            IdGenerator ids,
+            Reactor reactor,
+            RandomGenerator random,
+            ConsoleSettings settings) {
+        this.users = metadata.users();
+        this.keyRing = metadata.keyRing();
+        this.ids = ids;
         this.reactor = reactor;
         this.settings = settings;
         site = new ConsoleSite(
                 ConsoleSite.Server.GATEWAY,
                 () -> settings.service().webIdentity().operator() != null);
-        sessions = new ConsoleSessions(gateway.clock(), random);
-        callers = new CallerResolver(gateway, settings.service().webIdentity().operator());
-        proxy = new S3Proxy(gateway.clock());
+        sessions = new ConsoleSessions(ids.clock(), random);
+        callers = new CallerResolver(
+                metadata, ids, settings.service().webIdentity().operator());
+        proxy = new S3Proxy(ids.clock());
     }
 
     @Override
@@ -196,14 +208,14 @@ public final class GatewayConsole implements BlockingHttpPort.Handler, AutoClose
     private boolean isRootKey(String accessKey) throws TimeoutException {
         return BlockingReactorCall.join(
                 reactor,
-                () -> gateway.users().find(User.FIRST).thenApply(root -> root != null && root.key(accessKey) != null),
+                () -> users.find(User.FIRST).thenApply(root -> root != null && root.key(accessKey) != null),
                 STORE_TIMEOUT);
     }
 
     /** Counts a login, and returns false if its outcome must not be told, because too many have failed before. */
     private synchronized boolean countAttempt(String address, AwsCredentials key, boolean succeeded) {
         String attempt = address + " " + Hmac.hash(key.accessKey());
-        Instant now = gateway.clock().now();
+        Instant now = ids.clock().now();
         if (!failuresOfKey.permits(attempt, now) || !failuresOfAddress.permits(address, now)) {
             return false;
         }
@@ -239,7 +251,7 @@ public final class GatewayConsole implements BlockingHttpPort.Handler, AutoClose
 
     /** Returns the owner of credentials, or null if they are not valid now or the user is suspended. */
     private @Nullable User owner(AwsCredentials credentials) throws TimeoutException {
-        Supplier<CompletableFuture<User>> lookUp = () -> new CredentialLookup(gateway)
+        Supplier<CompletableFuture<User>> lookUp = () -> new CredentialLookup(users, keyRing, ids)
                 .find(credentials.accessKey(), credentials.sessionToken())
                 .thenCompose(found -> {
                     UserSecretKey key = S3Error.INVALID_ACCESS_KEY_ID.throwIfNull(found);

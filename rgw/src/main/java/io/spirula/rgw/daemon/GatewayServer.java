@@ -16,6 +16,7 @@ import io.spirula.common.s3.HttpS3Transport;
 import io.spirula.common.stream.ReactorLink;
 import io.spirula.console.OidcLogin;
 import io.spirula.console.TlsRedirect;
+import io.spirula.rgw.admin.EncryptionSummary;
 import io.spirula.rgw.auth.Authenticator;
 import io.spirula.rgw.console.ConsoleCertificate;
 import io.spirula.rgw.console.ConsoleEntrance;
@@ -44,10 +45,12 @@ import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.s3.logging.LogObjectWriter;
 import io.spirula.rgw.scrub.ObjectDataScrub;
 import io.spirula.rgw.storage.GarbageCollector;
+import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.PlacementLease;
 import io.spirula.rgw.sync.MultisiteAgent;
+import io.spirula.rgw.sync.OpenZone;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
@@ -119,14 +122,14 @@ public final class GatewayServer implements AutoCloseable {
 
     private GatewayServer(
             List<GatewayReactor> reactors,
-            MultisiteAgent site,
+            OpenZone zone,
             HttpZoneTransport otherZones,
             GatewaySettings settings,
             long heapBytes) {
         this.reactor = reactors.getFirst().reactor();
-        this.site = site;
+        this.site = zone.site();
         this.otherZones = otherZones;
-        this.gateway = site.gateway();
+        this.gateway = zone.gateway();
         options = settings.service();
         workers = new WorkerThreads(reactor);
         connections = new ConnectionAdmission(limits(heapBytes), reactor.clock(), gateway.tenants());
@@ -134,10 +137,13 @@ public final class GatewayServer implements AutoCloseable {
         addressing = new RequestTargetParser(settings.domains(), settings.websites());
         targets = new HttpS3Transport(new HttpClient(reactor));
         replication = new ReplicationAgent(
-                gateway,
+                gateway.metadata(),
+                gateway.storage(),
+                gateway.ids(),
+                gateway.background(),
                 reactor,
                 new SyncPause(gateway.store()).ofTargets(targets, reactor),
-                ServerSideEncryption::ofStored);
+                (source, version) -> ServerSideEncryption.ofStored(gateway.keys(), source, version));
         service = new S3Service(
                 gateway,
                 reactor,
@@ -148,14 +154,14 @@ public final class GatewayServer implements AutoCloseable {
                 settings.allowedEndpoints());
         serveOn(reactor, gateway, service, ReactorLink.NONE, settings);
         countConnections(service.counters());
-        gateway.cacheCounters().register(service.counters(), "cache", "users, buckets and settings");
-        packer = Packer.start(gateway, reactor, settings.packs());
-        if (gateway.backtraces().isPresent()) {
+        gateway.metadata().cacheCounters().register(service.counters(), "cache", "users, buckets and settings");
+        packer = Packer.start(gateway.storage(), gateway.ids(), gateway.background(), reactor, settings.packs());
+        if (gateway.storage().backtraces().isPresent()) {
             maintainPacks(settings);
         }
         site.start();
         replication.start();
-        var encryptAll = new EncryptAllRecord(gateway.store().table(GatewayStorageLayer.ROOT));
+        var encryptAll = new EncryptAllRecord(gateway.store().table(GatewayMetadata.ROOT));
         gateway.background()
                 .start(
                         "record rgw_crypt_encrypt_all",
@@ -164,14 +170,19 @@ public final class GatewayServer implements AutoCloseable {
             repeat(
                     "collect garbage",
                     settings.garbagePeriod(),
-                    () -> gateway.garbageCollector().collectKnown());
+                    () -> gateway.storage().garbageCollector().collectKnown());
         }
         repeat(
                 "keep the data of downloads",
-                GarbageCollector.postponePeriod(gateway.garbageDelay()),
-                () -> gateway.garbageCollector().postponeForDownloads(gateway.garbageDelay()));
+                GarbageCollector.postponePeriod(gateway.storage().garbageDelay()),
+                () -> gateway.storage()
+                        .garbageCollector()
+                        .postponeForDownloads(gateway.storage().garbageDelay()));
         if (gateway.store().cluster().isPresent()) {
-            repeat("update the copy of the metadata", METADATA_COPY_PAUSE, gateway::maintainMetadataCopy);
+            repeat(
+                    "update the copy of the metadata",
+                    METADATA_COPY_PAUSE,
+                    gateway.storage().pools()::maintainMetadataCopy);
             PackedBodyCache bodies = gateway.enablePackedBodyCache();
             repeat(
                     "expire cached bodies",
@@ -179,15 +190,26 @@ public final class GatewayServer implements AutoCloseable {
                     () -> CompletableFuture.runAsync(bodies::expire, reactor));
         }
         repeat(KEY_UPKEEP, KeyRingUpkeep.PERIOD, site.keyUpkeep()::run);
-        repeat("read the pools of the storage classes", PlacementLease.RENEWAL, gateway::refreshPlacement);
-        LogObjectWriter logs = new LogObjectWriter(gateway, new Authorizer());
+        repeat(
+                "read the pools of the storage classes",
+                PlacementLease.RENEWAL,
+                gateway.storage().pools()::refresh);
+        LogObjectWriter logs = new LogObjectWriter(
+                gateway.metadata(),
+                gateway.storage(),
+                gateway.keys(),
+                gateway.ids(),
+                gateway.background(),
+                new Authorizer());
         repeat("write access logs", LOG_PERIOD, () -> logs.rollAll(reactor));
-        LifecycleWorker lifecycle = new LifecycleWorker(gateway, settings.lifecycleDay());
+        LifecycleWorker lifecycle = new LifecycleWorker(
+                gateway.metadata(), gateway.storage(), gateway.ids(), gateway.background(), settings.lifecycleDay());
         kafka = new KafkaSender(reactor, EVENT_TIMEOUT);
         blockedTopics = new BlockedTopics(
                 new NotificationSender(reactor, EVENT_TIMEOUT, kafka, settings.allowedEndpoints()), reactor.clock());
-        NotificationEventQueue events = new NotificationEventQueue(gateway, blockedTopics);
-        gateway.observe(events);
+        NotificationEventQueue events = new NotificationEventQueue(
+                gateway.metadata(), gateway.storage(), gateway.ids(), gateway.background(), blockedTopics);
+        gateway.storage().observe(events);
         repeat("send events", EVENT_RETRY, events::retry);
         if (settings.appliesLifecycle()) {
             repeat("apply lifecycle rules", lifecycle.period(), lifecycle::run);
@@ -199,8 +221,8 @@ public final class GatewayServer implements AutoCloseable {
             ReactorLink toMain = new ReactorLink(other.reactor(), reactor);
             GatewayStorageLayer layer = gateway.onReactor(other.store(), new SecureRandom(), toMain);
             MainReactorCallbacks callbacks = new MainReactorCallbacks(events, site, toMain);
-            layer.observe(callbacks);
-            layer.replicate(callbacks);
+            layer.storage().observe(callbacks);
+            layer.metadata().multisite().connect(callbacks);
             S3Service s3 = service.onReactor(layer, other.reactor(), authenticator(layer));
             serveOn(other.reactor(), layer, s3, toMain, settings);
         }
@@ -212,7 +234,8 @@ public final class GatewayServer implements AutoCloseable {
         service.counters()
                 .gauge("pack_backlog_bytes", shown("Size of these objects with their overhead"), packer::backlogBytes);
         if (settings.collectsGarbage()) {
-            PackMaintenance packs = new PackMaintenance(gateway, settings.packs());
+            PackMaintenance packs =
+                    new PackMaintenance(gateway.buckets(), gateway.storage(), gateway.ids(), settings.packs());
             Duration period = Collections.min(List.of(settings.packs().lease(), settings.garbagePeriod()));
             repeat("compact packs", period, packs::run);
             repeat("pack the small objects of older releases", period, packs::convert);
@@ -221,6 +244,15 @@ public final class GatewayServer implements AutoCloseable {
 
     BlockedTopics blockedTopics() {
         return blockedTopics;
+    }
+
+    /** Returns the background tasks that keep failing. */
+    List<String> lastingFailures() {
+        return gateway.background().lastingFailures();
+    }
+
+    List<String> encryptionSummary() {
+        return EncryptionSummary.of(gateway.keys());
     }
 
     Packer packer() {
@@ -253,25 +285,29 @@ public final class GatewayServer implements AutoCloseable {
     }
 
     private static Authenticator authenticator(GatewayStorageLayer layer) {
-        return new Authenticator(new CredentialLookup(layer), layer.clock(), layer.heapBytes(), layer.tenants());
+        return new Authenticator(
+                new CredentialLookup(layer.users(), layer.keyRing(), layer.ids()),
+                layer.clock(),
+                layer.heapBytes(),
+                layer.tenants());
     }
 
     /** Prepares one reactor to serve requests. */
     private void serveOn(
             NettyReactor own, GatewayStorageLayer layer, S3Service s3, ReactorLink toMain, GatewaySettings settings) {
         WorkerThreads threads = workers.on(own);
-        layer.computeOn(threads);
-        layer.limitPuts(settings.maxPutBytes());
+        layer.storage().computeOn(threads);
+        layer.storage().limitPuts(settings.maxPutBytes());
         layer.enableCache();
         HealthEndpoint health = new HealthEndpoint(
                 layer.store(), addressing, settings.healthDisablingFile(), threads, layer.background());
-        routers.put(own, new RequestRouter(layer, health, s3, site, toMain));
+        routers.put(own, new RequestRouter(layer.store(), layer.denials(), layer.usageLog(), health, s3, site, toMain));
     }
 
     /** Adds what all reactors have counted to the usage log. Must be called on the main reactor. */
     CompletableFuture<Void> flushUsage() {
         return CompletableFuture.allOf(routers.values().stream()
-                .map(router -> router.main().reversed().call(router.gateway().usageLog()::flush))
+                .map(router -> router.main().reversed().call(router.usageLog()::flush))
                 .toArray(CompletableFuture[]::new));
     }
 
@@ -301,16 +337,16 @@ public final class GatewayServer implements AutoCloseable {
         return GatewayStorageLayer.open(
                         store, clock, new SecureRandom(), settings.garbageDelay(), settings.encryption(), reactor)
                 .thenCompose(gateway -> gateway.keyRing().unlock().thenApply(x -> gateway))
-                .thenCompose(gateway -> MultisiteAgent.open(
+                .thenCompose(gateway -> OpenZone.open(
                         gateway, reactor, new SyncPause(store).ofZones(otherZones, reactor), settings.sync()))
                 // The start waits for no other zone, and succeeds although the store is full.
-                .thenCompose(site -> site.membership().peers().isEmpty()
-                        ? site.gateway()
+                .thenCompose(zone -> zone.site().membership().peers().isEmpty()
+                        ? zone.gateway()
                                 .background()
-                                .run(KEY_UPKEEP, site.keyUpkeep()::replaceMasterKey)
-                                .thenApply(x -> site)
-                        : CompletableFuture.completedFuture(site))
-                .thenApply(site -> new GatewayServer(reactors, site, otherZones, settings, heapBytes));
+                                .run(KEY_UPKEEP, zone.site().keyUpkeep()::replaceMasterKey)
+                                .thenApply(x -> zone)
+                        : CompletableFuture.completedFuture(zone))
+                .thenApply(zone -> new GatewayServer(reactors, zone, otherZones, settings, heapBytes));
     }
 
     /** Starts to serve S3 on an address, with TLS if there is a certificate. Returns the port. */
@@ -330,14 +366,14 @@ public final class GatewayServer implements AutoCloseable {
             InetSocketAddress address, @Nullable TlsCertificate certificate, int s3Port, @Nullable URI s3Url)
             throws IOException {
         TlsCertificate served = certificate != null ? certificate : selfSignedCertificate();
-        String secret = gateway.newAccessKey().secretKey();
+        String secret = gateway.ids().newAccessKey().secretKey();
         int port = listen(
                 new InetSocketAddress(InetAddress.getAllByName("127.0.0.1")[0], 0),
                 null,
                 router -> new ConsoleEntrance(secret, router));
         URI entrance = URI.create("http://127.0.0.1:" + port);
         var settings = new ConsoleSettings(certificate != null, s3Port, s3Url, entrance, secret, options);
-        console = new GatewayConsole(gateway, reactor, new SecureRandom(), settings);
+        console = new GatewayConsole(gateway.metadata(), gateway.ids(), reactor, new SecureRandom(), settings);
         var handler =
                 new OidcLogin(new WebIdentitySessions(console, settings), console, gateway.clock(), new SecureRandom());
         TlsRedirect guarded = certificate != null
@@ -352,7 +388,8 @@ public final class GatewayServer implements AutoCloseable {
         try {
             return TlsCertificate.of(BlockingReactorCall.join(
                     reactor,
-                    () -> new ConsoleCertificate(gateway).find(HostName.brief(), new SecureRandom()),
+                    () -> new ConsoleCertificate(gateway.settings(), gateway.clock(), gateway.background())
+                            .find(HostName.brief(), new SecureRandom()),
                     CERTIFICATE_TIMEOUT));
         } catch (TimeoutException e) {
             throw new IOException("the store has not returned the certificate in time", e);
@@ -403,7 +440,10 @@ public final class GatewayServer implements AutoCloseable {
 
     /** Reads the data of all objects once a week from now on, and passes a line about each damaged one to a report. */
     void scrubObjects(Function<String, CompletableFuture<?>> report) {
-        repeat("scrub the data of objects", SCRUB_PAUSE, new ObjectDataScrub(gateway, reactor, report)::runIfDue);
+        repeat(
+                "scrub the data of objects",
+                SCRUB_PAUSE,
+                new ObjectDataScrub(gateway.buckets(), gateway.storage(), gateway.clock(), reactor, report)::runIfDue);
     }
 
     /** Repeats a task, with a pause after its end, until this gateway is closed. */

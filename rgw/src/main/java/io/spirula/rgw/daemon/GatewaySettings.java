@@ -45,7 +45,7 @@ import io.spirula.rgw.operation.GatewayApi;
 import io.spirula.rgw.packer.PackSettings;
 import io.spirula.rgw.s3.S3ServiceOptions;
 import io.spirula.rgw.s3.TrustedProxyHeaders;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.sync.SyncLimits;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -113,7 +113,7 @@ public record GatewaySettings(
                 AllowedNotificationEndpoints.ALL,
                 true,
                 true,
-                GatewayStorageLayer.MAX_PUT_BYTES,
+                ObjectStorage.MAX_PUT_BYTES,
                 null,
                 PackSettings.DEFAULT);
     }
@@ -173,7 +173,7 @@ public record GatewaySettings(
 
     private static long maxPutBytes(Config config) {
         long bytes = config.get(RGW_MAX_PUT_SIZE);
-        if (bytes < 0 || bytes > GatewayStorageLayer.MAX_PUT_BYTES) {
+        if (bytes < 0 || bytes > ObjectStorage.MAX_PUT_BYTES) {
             throw new ConfigException("rgw_max_put_size can be up to 5G; larger objects need multipart uploads");
         }
         return bytes;

@@ -3,9 +3,11 @@ package io.spirula.rgw.daemon;
 import io.spirula.common.config.ConfigException;
 import io.spirula.rgw.admin.UserCaps;
 import io.spirula.rgw.iam.SessionEpochs;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.User;
 import io.spirula.rgw.storage.UserSettingNames;
+import io.spirula.rgw.stream.BackgroundTasks;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param isRoot whether the user may use all buckets and has all admin capabilities, as in a standalone gateway and in
  *     {@code spirula server}
  */
-record InitialAdminUser(GatewayStorageLayer gateway, boolean isRoot) {
+record InitialAdminUser(GatewayMetadata metadata, IdGenerator ids, BackgroundTasks background, boolean isRoot) {
     private static final String ID = User.FIRST;
 
     /**
@@ -27,11 +29,11 @@ record InitialAdminUser(GatewayStorageLayer gateway, boolean isRoot) {
      * other gateways may have been given them.
      */
     CompletableFuture<User.AccessKey> find(User.@Nullable AccessKey given) {
-        return gateway.users().find(ID).thenCompose(before -> {
+        return metadata.users().find(ID).thenCompose(before -> {
             if (before != null && !before.keys().isEmpty() && given == null) {
                 return CompletableFuture.completedFuture(before.keys().getLast());
             }
-            User.AccessKey key = given != null ? given : gateway.newAccessKey();
+            User.AccessKey key = given != null ? given : ids.newAccessKey();
             User withKey = (before == null ? newUser() : before).withKey(key);
             User after = isRoot && before != null && before.key(key.accessKey()) == null
                     ? withKey.withKeys(List.of(key))
@@ -41,9 +43,9 @@ record InitialAdminUser(GatewayStorageLayer gateway, boolean isRoot) {
             }
             // A new epoch also ends the tokens that name no key: those of 0.1.0, and those from a copy of the store.
             User complete = isRoot && before != null && !after.keys().containsAll(before.keys())
-                    ? new SessionEpochs(gateway).renewed(after)
+                    ? new SessionEpochs(ids).renewed(after)
                     : after;
-            return gateway.users()
+            return metadata.users()
                     .replace(before, complete)
                     .thenCompose(done -> done ? CompletableFuture.completedFuture(key) : findAgain(before, given, key));
         });
@@ -52,7 +54,7 @@ record InitialAdminUser(GatewayStorageLayer gateway, boolean isRoot) {
     /** Repeats a refused change if another gateway has changed the user meanwhile. Each does so only once. */
     private CompletableFuture<User.AccessKey> findAgain(
             @Nullable User before, User.@Nullable AccessKey given, User.AccessKey tried) {
-        return gateway.users().find(ID).thenCompose(now -> {
+        return metadata.users().find(ID).thenCompose(now -> {
             if (Objects.equals(now, before)) {
                 throw new ConfigException("the access key " + tried.accessKey() + " belongs to another user");
             }
@@ -61,7 +63,7 @@ record InitialAdminUser(GatewayStorageLayer gateway, boolean isRoot) {
     }
 
     private User newUser() {
-        User user = new User(ID, "Administrator").withSetting(UserSettingNames.INCARNATION, gateway.uniqueName());
+        User user = new User(ID, "Administrator").withSetting(UserSettingNames.INCARNATION, ids.unique());
         return isRoot
                 ? UserCaps.withAll(user)
                         .withSetting(UserSettingNames.ADMIN, "true")

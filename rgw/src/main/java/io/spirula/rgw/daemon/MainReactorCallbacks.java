@@ -3,7 +3,7 @@ package io.spirula.rgw.daemon;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.ReactorLink;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.MultisiteCallbacks;
 import io.spirula.rgw.storage.NotificationEventCause;
 import io.spirula.rgw.storage.ObjectChangeObserver;
@@ -69,12 +69,8 @@ public record MainReactorCallbacks(ObjectChangeObserver observer, MultisiteCallb
 
     @Override
     public void markForTarget(
-            GatewayStorageLayer gateway,
-            Bucket bucket,
-            ObjectChangeKind kind,
-            ObjectVersion version,
-            RowCompareAndSet change) {
-        zones.markForTarget(gateway, bucket, kind, version, change);
+            IdGenerator ids, Bucket bucket, ObjectChangeKind kind, ObjectVersion version, RowCompareAndSet change) {
+        zones.markForTarget(ids, bucket, kind, version, change);
     }
 
     @Override

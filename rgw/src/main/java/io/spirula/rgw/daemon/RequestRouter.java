@@ -3,11 +3,13 @@ package io.spirula.rgw.daemon;
 import io.spirula.common.http.message.Response;
 import io.spirula.common.stream.ReactorLink;
 import io.spirula.rgw.http.HttpHandler;
+import io.spirula.rgw.message.AccessDeniedLog;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.s3.S3Service;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.sync.MultisiteAgent;
+import io.spirula.rgw.usage.UsageLog;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -16,7 +18,13 @@ import java.util.concurrent.CompletableFuture;
  * @param main the link to the main reactor, on which {@code site} runs
  */
 record RequestRouter(
-        GatewayStorageLayer gateway, HealthEndpoint health, S3Service service, MultisiteAgent site, ReactorLink main)
+        GatewayStore store,
+        AccessDeniedLog denials,
+        UsageLog usageLog,
+        HealthEndpoint health,
+        S3Service service,
+        MultisiteAgent site,
+        ReactorLink main)
         implements HttpHandler {
     @Override
     public CompletableFuture<Response> handle(Request request) {
@@ -30,13 +38,13 @@ record RequestRouter(
     }
 
     private CompletableFuture<Response> serveZone(Request request) {
-        if (new SyncPause(gateway.store()).isOn()) {
+        if (new SyncPause(store).isOn()) {
             return CompletableFuture.completedFuture(SyncPause.refusal());
         }
         Request passed = request.withBody(main.reversed().view(request.body()));
         return main.call(() -> site.handle(passed)).thenApply(response -> {
             if (response.status() == S3Error.ACCESS_DENIED.status()) {
-                gateway.denials().add(null, request, "sync");
+                denials.add(null, request, "sync");
             }
             return new Response(response.status(), response.headers(), main.view(response.body()), response.length());
         });

@@ -58,7 +58,7 @@ import io.spirula.rgw.provision.DeclaredSecrets;
 import io.spirula.rgw.provision.Provisioner;
 import io.spirula.rgw.repair.DamagedIndexMonitor;
 import io.spirula.rgw.s3.TrustedProxyHeaders;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.User;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.StoreException;
@@ -462,8 +462,8 @@ public final class RgwMain {
         NettyReactor reactor = all.getFirst().reactor();
         GatewayStore store = all.getFirst().store();
         boolean standalone = rados == null;
-        await(store.createTable(GatewayStorageLayer.ROOT));
-        Config effective = await(new EncryptAllRecord(store.table(GatewayStorageLayer.ROOT)).asDefaultOf(config));
+        await(store.createTable(GatewayMetadata.ROOT));
+        Config effective = await(new EncryptAllRecord(store.table(GatewayMetadata.ROOT)).asDefaultOf(config));
         try (OpsLogWriter opsLog = openOpsLog();
                 GatewayServer gateway = await(GatewayServer.open(
                         all, GatewaySettings.of(effective, standalone, opsLog), reactor.clock(), program.heapBytes()));
@@ -500,11 +500,11 @@ public final class RgwMain {
             var warnings = new ReplicationWarnings(
                     gateway.replication()::statuses, () -> config.get(RGW_REPLICATION_WARN_AGE), reactor.clock());
             reactor.execute(() -> warnings.start(reactor));
-            UnsafeBuckets unsafeBuckets = new UnsafeBuckets(gateway.objects(), reactor);
+            UnsafeBuckets unsafeBuckets = new UnsafeBuckets(gateway.objects().metadata(), gateway.objects().store(), gateway.objects().background(), reactor);
             reactor.execute(unsafeBuckets::start);
             if (rados != null) { // The manager takes a gateway that reports for one that serves.
                 DamagedIndexMonitor indexes = new DamagedIndexMonitor(
-                        gateway.objects(), store.repair().orElseThrow(), reactor);
+                        gateway.objects().metadata(), gateway.objects().storage(), gateway.objects().ids(), gateway.objects().background(), gateway.objects().storeErrors(), store.repair().orElseThrow(), reactor);
                 indexes.start();
 
                 new SyncStatusReporter(
@@ -555,7 +555,7 @@ public final class RgwMain {
         await(new DeclaredSecrets(declared, isLoopbackOnly)
                 .requireSafeOrStored(gateway.objects().users()));
         var startup = new StartupProvisioning(
-                gateway.objects(), reactor, UserAdmin.UserDefaults.of(config), declared, provisionFile);
+                gateway.objects().metadata(), gateway.objects().storage(), gateway.objects().keys(), gateway.objects().ids(), gateway.objects().background(), reactor, UserAdmin.UserDefaults.of(config), declared, provisionFile);
         User root = hasRoot || given != null
                 ? new User(User.FIRST, "").withKeys(Stream.ofNullable(given).toList())
                 : null;
@@ -563,7 +563,7 @@ public final class RgwMain {
         Provisioner planned =
                 await(CompletableFuture.allOf().thenComposeAsync(unused -> startup.plan(root), reactor), timeout);
         var first = new RootKeyStartup(
-                new InitialAdminUser(gateway.objects(), hasRoot), config.name().toString(), isLoopbackOnly);
+                new InitialAdminUser(gateway.objects().metadata(), gateway.objects().ids(), gateway.objects().background(), hasRoot), config.name().toString(), isLoopbackOnly);
         RootKeyStartup.Outcome key = root == null
                 ? RootKeyStartup.Outcome.NONE
                 : await(CompletableFuture.allOf().thenComposeAsync(unused -> first.apply(given), reactor));

@@ -1,6 +1,5 @@
 package io.spirula.rgw.daemon;
 
-import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.User;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -30,20 +29,23 @@ record RootKeyStartup(InitialAdminUser first, String name, boolean isLoopbackOnl
 
     /** Fails with a {@link io.spirula.common.config.ConfigException} if a new secret can be guessed. */
     CompletableFuture<Outcome> apply(User.@Nullable AccessKey given) {
-        GatewayStorageLayer gateway = first.gateway();
-        return GivenRootKeys.read(gateway.settings())
-                .thenCompose(earlier -> gateway.users().find(User.FIRST).thenCompose(stored -> {
-                    boolean isStored = stored != null
-                            && stored.keys().stream().anyMatch(key -> given == null || isSame(key, given));
-                    if (isStored || !earlier.isNews(name, given)) { // It also starts while its store refuses writes.
-                        gateway.background().start("record the root's key", () -> earlier.record(name, given));
-                        return CompletableFuture.completedFuture(unchanged(stored, given));
-                    }
-                    RootKey.requireSafe(given, isLoopbackOnly);
-                    return first.find(given)
-                            .thenCompose(key ->
-                                    earlier.record(name, given).thenApply(unused -> new Outcome(key, given == null)));
-                }));
+        return GivenRootKeys.read(first.metadata().settings())
+                .thenCompose(earlier -> first.metadata()
+                        .users()
+                        .find(User.FIRST)
+                        .thenCompose(stored -> {
+                            boolean isStored = stored != null
+                                    && stored.keys().stream().anyMatch(key -> given == null || isSame(key, given));
+                            if (isStored
+                                    || !earlier.isNews(name, given)) { // It also starts while its store refuses writes.
+                                first.background().start("record the root's key", () -> earlier.record(name, given));
+                                return CompletableFuture.completedFuture(unchanged(stored, given));
+                            }
+                            RootKey.requireSafe(given, isLoopbackOnly);
+                            return first.find(given)
+                                    .thenCompose(key -> earlier.record(name, given)
+                                            .thenApply(unused -> new Outcome(key, given == null)));
+                        }));
     }
 
     private static boolean isSame(User.AccessKey stored, User.AccessKey given) {

@@ -12,9 +12,13 @@ import io.spirula.rgw.provision.FileIdentity;
 import io.spirula.rgw.provision.PlanReport;
 import io.spirula.rgw.provision.ProvisionFile;
 import io.spirula.rgw.provision.Provisioner;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.EncryptionKeys;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.User;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.stream.BackgroundTasks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +36,11 @@ import org.slf4j.LoggerFactory;
  * @param file the name of the file, or an empty text. A gateway without a file withdraws nothing.
  */
 public record StartupProvisioning(
-        GatewayStorageLayer gateway,
+        GatewayMetadata metadata,
+        ObjectStorage storage,
+        EncryptionKeys keys,
+        IdGenerator ids,
+        BackgroundTasks background,
         Reactor reactor,
         UserAdmin.UserDefaults defaults,
         List<Declared> declared,
@@ -64,8 +72,9 @@ public record StartupProvisioning(
     /** Gives a new store a root with a key, and applies the declarations, as the start of a standalone gateway does. */
     public CompletableFuture<Void> applyWithRoot(User.AccessKey key) {
         return plan(new User(User.FIRST, "").withKey(key))
-                .thenCompose(planned ->
-                        new InitialAdminUser(gateway, true).find(key).thenCompose(unused -> commit(planned)));
+                .thenCompose(planned -> new InitialAdminUser(metadata, ids, background, true)
+                        .find(key)
+                        .thenCompose(unused -> commit(planned)));
     }
 
     /**
@@ -76,7 +85,7 @@ public record StartupProvisioning(
     CompletableFuture<Provisioner> plan(@Nullable User root) {
         // The gateway's own file decides, so that no file that a command has applied can prevent a start.
         FileIdentity identity = file.isEmpty() ? null : new FileIdentity(FileIdentity.pathOf(file), true);
-        return new Provisioner(gateway, defaults, declared, identity, root)
+        return new Provisioner(metadata, storage.pools(), keys, ids, defaults, declared, identity, root)
                 .withoutLaterConflicts(LOG::warn)
                 .thenCompose(rest -> rest.plan().thenApply(unused -> rest));
     }
@@ -88,10 +97,11 @@ public record StartupProvisioning(
     CompletableFuture<Void> commit(Provisioner planned) {
         return planned.commit(StartupProvisioning::log).exceptionallyCompose(error -> {
             Throwable cause = Futures.cause(error);
-            if (!(cause instanceof StoreException.Full || cause instanceof StoreException && gateway.hasLocalStore())) {
+            if (!(cause instanceof StoreException.Full
+                    || cause instanceof StoreException && storage.store().isLocal())) {
                 return CompletableFuture.failedFuture(error);
             }
-            gateway.background().failed(TASK, cause);
+            background.failed(TASK, cause);
             retryLater();
             return CompletableFuture.allOf();
         });
@@ -100,16 +110,15 @@ public record StartupProvisioning(
     private void retryLater() {
         reactor.schedule(
                 RETRY_PAUSE,
-                () -> gateway.background()
-                        .start(
-                                TASK,
-                                () -> plan(null)
-                                        .thenCompose(planned -> planned.commit(StartupProvisioning::log))
-                                        .whenComplete((unused, error) -> {
-                                            if (error != null && Futures.cause(error) instanceof StoreException) {
-                                                retryLater();
-                                            }
-                                        })));
+                () -> background.start(
+                        TASK,
+                        () -> plan(null)
+                                .thenCompose(planned -> planned.commit(StartupProvisioning::log))
+                                .whenComplete((unused, error) -> {
+                                    if (error != null && Futures.cause(error) instanceof StoreException) {
+                                        retryLater();
+                                    }
+                                })));
     }
 
     private static void log(PlanReport report) {

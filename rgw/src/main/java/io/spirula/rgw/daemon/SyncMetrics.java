@@ -24,7 +24,7 @@ record SyncMetrics(PrometheusTextWriter out, MultisiteAgent site, SyncStatus sta
     }
 
     private void add() {
-        long now = site.gateway().clock().now().toEpochMilli();
+        long now = site.clock().now().toEpochMilli();
         ofZone(
                 "status_age_seconds",
                 "Time since a gateway of this zone wrote the status",

@@ -7,7 +7,6 @@ import io.spirula.common.mgrlink.GatewayStatusKeys;
 import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.Rados;
 import io.spirula.rgw.admin.BucketAdmin;
-import io.spirula.rgw.admin.EncryptionSummary;
 import io.spirula.rgw.admin.SyncStatusDocument;
 import io.spirula.rgw.repair.DamagedIndexMonitor;
 import io.spirula.rgw.store.rados.GatewayPools;
@@ -67,7 +66,7 @@ record SyncStatusReporter(
     /** Sends a report without waiting for the store, whose failures it has to tell. */
     private void report() {
         String damaged = indexes.damaged().stream().map(BucketAdmin::name).collect(Collectors.joining("\n"));
-        String failing = String.join("\n", gateway.objects().background().lastingFailures());
+        String failing = String.join("\n", gateway.lastingFailures());
         String backlogs = gateway.packer().overdueBacklogs(GatewayPools.DATA).stream()
                 .map(line -> "gateway " + metadata.get("id") + " on " + metadata.get("hostname") + ": " + line)
                 .collect(Collectors.joining("\n"));
@@ -75,7 +74,7 @@ record SyncStatusReporter(
         Map<String, String> status =
                 new TreeMap<>(Map.of("damaged_indexes", damaged, "failing_tasks", failing, "pack_backlogs", backlogs));
         status.putAll(replication.report());
-        status.put("encryption", String.join("\n", EncryptionSummary.of(gateway.objects())));
+        status.put("encryption", String.join("\n", gateway.encryptionSummary()));
         status.putAll(unsafeBuckets.report());
         status.put(
                 GatewayStatusKeys.BLOCKED_TOPICS,

@@ -10,7 +10,11 @@ import io.spirula.rgw.operation.AccessRules;
 import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.operation.DefaultOwnership;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.BucketRegistry;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.NamedDocumentStore;
+import io.spirula.rgw.store.GatewayStore;
+import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -38,7 +42,9 @@ final class UnsafeBuckets {
 
     private static final Duration PAUSE_PER_BUCKET = Duration.ofMillis(10);
 
-    private final GatewayStorageLayer gateway;
+    private final BucketRegistry buckets;
+    private final NamedDocumentStore settings;
+    private final BackgroundTasks background;
     private final Reactor reactor;
     private final String admin;
     private Map<String, String> report = Map.of();
@@ -57,16 +63,18 @@ final class UnsafeBuckets {
         }
     }
 
-    UnsafeBuckets(GatewayStorageLayer gateway, Reactor reactor) {
-        this.gateway = gateway;
+    UnsafeBuckets(GatewayMetadata metadata, GatewayStore store, BackgroundTasks background, Reactor reactor) {
+        this.buckets = metadata.buckets();
+        this.settings = metadata.settings();
+        this.background = background;
         this.reactor = reactor;
-        this.admin = AdminCommandLine.of(gateway.store());
+        this.admin = AdminCommandLine.of(store);
     }
 
     /** Keeps the warnings current until the reactor is closed. */
     void start() {
-        gateway.background()
-                .start("look for unsafe settings of buckets", this::sweep, () -> reactor.schedule(pause, this::start));
+        background.start(
+                "look for unsafe settings of buckets", this::sweep, () -> reactor.schedule(pause, this::start));
     }
 
     /** Returns the entries for the gateway's status: see {@link GatewayStatusKeys#UPLOADERS_OWN_OBJECTS}. */
@@ -76,8 +84,8 @@ final class UnsafeBuckets {
 
     private CompletableFuture<Void> sweep() {
         Sweep sweep = new Sweep();
-        return DefaultOwnership.ofNewBuckets(gateway)
-                .thenCompose(ofNew -> gateway.buckets().each(bucket -> {
+        return DefaultOwnership.ofNewBuckets(settings)
+                .thenCompose(ofNew -> buckets.each(bucket -> {
                     inspect(bucket, ofNew, sweep);
                     return CompletableFuture.allOf();
                 }))

@@ -2,7 +2,8 @@ package io.spirula.rgw.iam;
 
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.notification.TopicRegistry;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.User;
 import java.math.BigInteger;
 import java.time.Instant;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The IAM accounts. An account is stored as a {@link User} without keys, because it owns buckets and objects, has a
  * quota and receives grants as users do. Its {@code maxBuckets} is the limit for all its users together.
  */
-public record AccountRegistry(GatewayStorageLayer gateway) {
+public record AccountRegistry(GatewayMetadata metadata, IdGenerator ids) {
     private static final Pattern ID = Pattern.compile("RGW[0-9]{17}");
     private static final String PATH = "path";
     private static final String ROOT = "account-root";
@@ -64,21 +65,21 @@ public record AccountRegistry(GatewayStorageLayer gateway) {
         User account = new User(chosen, name.isEmpty() ? chosen : name)
                 .withEmail(email)
                 .withSetting(User.ACCOUNT_TENANT, tenant)
-                .withSetting(CREATED, gateway.clock().now().toString());
-        return gateway.users().replace(null, account).thenApply(created -> {
+                .withSetting(CREATED, ids.clock().now().toString());
+        return metadata.users().replace(null, account).thenApply(created -> {
             S3Error.ENTITY_ALREADY_EXISTS.throwUnless(created);
             return account;
         });
     }
 
     private String randomId() {
-        BigInteger number = new BigInteger(gateway.uniqueName(), 16).mod(BigInteger.TEN.pow(17));
+        BigInteger number = new BigInteger(ids.unique(), 16).mod(BigInteger.TEN.pow(17));
         return "RGW" + String.format("%017d", number);
     }
 
     /** Returns an account, or null if there is none. */
     public CompletableFuture<@Nullable User> find(String id) {
-        return gateway.users().find(id).thenApply(found -> found == null || !found.isAccount() ? null : found);
+        return metadata.users().find(id).thenApply(found -> found == null || !found.isAccount() ? null : found);
     }
 
     /**
@@ -88,19 +89,22 @@ public record AccountRegistry(GatewayStorageLayer gateway) {
     public CompletableFuture<Void> remove(String id) {
         return find(id).thenCompose(found -> {
             User account = S3Error.NO_SUCH_ENTITY.throwIfNull(found);
-            return gateway.users()
+            return metadata.users()
                     .members(id)
                     .thenAccept(AccountRegistry::requireNone)
-                    .thenCompose(x -> IamEntityRegistry.groups(gateway).list(id))
+                    .thenCompose(
+                            x -> IamEntityRegistry.groups(metadata.settings()).list(id))
                     .thenAccept(AccountRegistry::requireNone)
-                    .thenCompose(x -> IamEntityRegistry.roles(gateway).list(id))
+                    .thenCompose(
+                            x -> IamEntityRegistry.roles(metadata.settings()).list(id))
                     .thenAccept(AccountRegistry::requireNone)
-                    .thenCompose(x -> IamEntityRegistry.policies(gateway).list(id, CustomerPolicy::id))
+                    .thenCompose(
+                            x -> IamEntityRegistry.policies(metadata.settings()).list(id, CustomerPolicy::id))
                     .thenAccept(AccountRegistry::requireNone)
-                    .thenCompose(x -> gateway.buckets().owned(id, "", 1))
+                    .thenCompose(x -> metadata.buckets().owned(id, "", 1))
                     .thenAccept(AccountRegistry::requireNone)
-                    .thenCompose(x -> new TopicRegistry(gateway).removeAllOf(account, gateway.buckets()))
-                    .thenCompose(x -> gateway.users().replace(account, null))
+                    .thenCompose(x -> new TopicRegistry(metadata.settings()).removeAllOf(account, metadata.buckets()))
+                    .thenCompose(x -> metadata.users().replace(account, null))
                     .thenAccept(S3Error.OPERATION_ABORTED::throwUnless);
         });
     }

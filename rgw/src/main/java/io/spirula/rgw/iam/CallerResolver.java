@@ -8,7 +8,8 @@ import io.spirula.rgw.policy.Identity;
 import io.spirula.rgw.policy.IdentityWithPolicies;
 import io.spirula.rgw.policy.PolicyCache;
 import io.spirula.rgw.policy.PolicyDocument;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.User;
 import io.spirula.rgw.stream.UserThrottle;
 import java.util.ArrayList;
@@ -32,7 +33,8 @@ public final class CallerResolver {
     /** The role's name in the ARNs of sessions whose token has named their policies. No real role can have it. */
     public static final String CLAIMED_ROLE = "oidc:claim";
 
-    private final GatewayStorageLayer gateway;
+    private final GatewayMetadata metadata;
+    private final IdGenerator ids;
     private final SessionTokens sessions;
     private final PolicyCache cache;
     private final @Nullable OidcClientSettings operator;
@@ -41,22 +43,27 @@ public final class CallerResolver {
     private final Caller previous;
 
     /** Creates a resolver for a gateway whose operator has this OpenID Connect provider, or none if it is null. */
-    public CallerResolver(GatewayStorageLayer gateway, @Nullable OidcClientSettings operator) {
-        this(gateway, operator, new PolicyCache(), Caller.ANONYMOUS);
+    public CallerResolver(GatewayMetadata metadata, IdGenerator ids, @Nullable OidcClientSettings operator) {
+        this(metadata, ids, operator, new PolicyCache(), Caller.ANONYMOUS);
     }
 
     /** Returns the resolver for a further reactor of this gateway, with the same cache of policies. */
-    public CallerResolver onReactor(GatewayStorageLayer layer) {
-        return new CallerResolver(layer, operator, cache, Caller.ANONYMOUS);
+    public CallerResolver onReactor(GatewayMetadata metadata, IdGenerator ids) {
+        return new CallerResolver(metadata, ids, operator, cache, Caller.ANONYMOUS);
     }
 
     private CallerResolver(
-            GatewayStorageLayer gateway, @Nullable OidcClientSettings operator, PolicyCache cache, Caller previous) {
+            GatewayMetadata metadata,
+            IdGenerator ids,
+            @Nullable OidcClientSettings operator,
+            PolicyCache cache,
+            Caller previous) {
         this.operator = operator;
         this.previous = previous;
         this.cache = cache;
-        this.gateway = gateway;
-        this.sessions = new SessionTokens(gateway);
+        this.metadata = metadata;
+        this.ids = ids;
+        this.sessions = new SessionTokens(metadata.keyRing(), ids);
     }
 
     /** Returns the sender of a request that a user has signed. Fails if its key or its role does not exist any more. */
@@ -76,7 +83,7 @@ public final class CallerResolver {
         if (before == null) {
             return CompletableFuture.completedFuture(known);
         }
-        CallerResolver again = new CallerResolver(gateway, operator, cache, known);
+        CallerResolver again = new CallerResolver(metadata, ids, operator, cache, known);
         return user(before.id()).thenCompose(user -> {
             StsSession session = known.session();
             if (session != null) {
@@ -97,7 +104,7 @@ public final class CallerResolver {
 
     private CompletableFuture<Caller> ofSession(User user, StsSession session, UserThrottle pace) {
         KeyPermissions key = KeyPermissions.of(user, Objects.requireNonNullElse(session.subuser(), ""));
-        return new SessionRevocation(gateway)
+        return new SessionRevocation(metadata.users(), metadata.settings(), ids)
                 .verify(session, user, operator, pace)
                 .thenCompose(role -> role.isPresent()
                         ? ofRole(user, key, session, role.get(), pace)
@@ -130,7 +137,7 @@ public final class CallerResolver {
 
     /** Returns the user who has signed a request. Fails if the user does not exist any more or is suspended. */
     public CompletableFuture<User> user(String id) {
-        return gateway.users().find(id).thenApply(found -> {
+        return metadata.users().find(id).thenApply(found -> {
             User user = S3Error.INVALID_ACCESS_KEY_ID.throwIfNull(found);
             S3Error.USER_SUSPENDED.throwIf(user.suspended());
             return user;
@@ -149,7 +156,8 @@ public final class CallerResolver {
         // A service account cannot start sessions, so only one of the two has a policy.
         String ofKey = ServiceAccount.of(user, key.subuser()).policy();
         List<String> limits = ofKey == null ? limits(session) : List.of(ofKey);
-        IamEntityRegistry<IamGroup> all = IamEntityRegistry.groups(gateway).paced(pace);
+        IamEntityRegistry<IamGroup> all =
+                IamEntityRegistry.groups(metadata.settings()).paced(pace);
 
         return all.findAll(IamGroup.of(user))
                 .thenCompose(groups -> {
@@ -219,7 +227,8 @@ public final class CallerResolver {
             previous.requester().sessionPolicies().forEach(policy -> parsed.put(policy.text(), policy));
         }
         Predicate<String> isArn = text -> text.startsWith("arn:");
-        return new ManagedPolicyLookup(IamEntityRegistry.policies(gateway).paced(pace))
+        return new ManagedPolicyLookup(
+                        IamEntityRegistry.policies(metadata.settings()).paced(pace))
                 .documents(policies.stream().filter(isArn).toList())
                 .thenApply(managed -> Stream.concat(policies.stream().filter(isArn.negate()), managed.stream())
                         .map(text ->
@@ -230,7 +239,7 @@ public final class CallerResolver {
     private CompletableFuture<User> owner(@Nullable String account, User user) {
         return account == null
                 ? CompletableFuture.completedFuture(user)
-                : new AccountRegistry(gateway).find(account).thenApply(found -> {
+                : new AccountRegistry(metadata, ids).find(account).thenApply(found -> {
                     User owner = S3Error.ACCOUNT_PROBLEM.throwIfNull(found, "The account does not exist.");
                     S3Error.USER_SUSPENDED.throwIf(owner.suspended());
                     return owner;

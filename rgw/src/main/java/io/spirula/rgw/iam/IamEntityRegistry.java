@@ -1,7 +1,6 @@
 package io.spirula.rgw.iam;
 
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.NamedDocumentStore;
 import io.spirula.rgw.storage.NamedDocumentStore.Edit;
 import io.spirula.rgw.store.ThrottledTable;
@@ -32,25 +31,25 @@ public record IamEntityRegistry<T extends IamEntityRegistry.IamEntity>(
     private static final String ID = "id/";
     private static final String KEY = "key/";
 
-    public static IamEntityRegistry<IamGroup> groups(GatewayStorageLayer gateway) {
-        return new IamEntityRegistry<>(gateway.settings(), "group", IamGroup.class);
+    public static IamEntityRegistry<IamGroup> groups(NamedDocumentStore settings) {
+        return new IamEntityRegistry<>(settings, "group", IamGroup.class);
     }
 
-    public static IamEntityRegistry<Role> roles(GatewayStorageLayer gateway) {
-        return new IamEntityRegistry<>(gateway.settings(), "role", Role.class);
+    public static IamEntityRegistry<Role> roles(NamedDocumentStore settings) {
+        return new IamEntityRegistry<>(settings, "role", Role.class);
     }
 
-    public static IamEntityRegistry<CustomerPolicy> policies(GatewayStorageLayer gateway) {
-        return new IamEntityRegistry<>(gateway.settings(), "policy", CustomerPolicy.class);
+    public static IamEntityRegistry<CustomerPolicy> policies(NamedDocumentStore settings) {
+        return new IamEntityRegistry<>(settings, "policy", CustomerPolicy.class);
     }
 
-    public static IamEntityRegistry<OidcProvider> providers(GatewayStorageLayer gateway) {
-        return new IamEntityRegistry<>(gateway.settings(), "oidc-provider", OidcProvider.class);
+    public static IamEntityRegistry<OidcProvider> providers(NamedDocumentStore settings) {
+        return new IamEntityRegistry<>(settings, "oidc-provider", OidcProvider.class);
     }
 
     /** Returns the registry for a kind of stored document, such as group or role, or null for any other kind. */
-    public static @Nullable IamEntityRegistry<?> ofKind(GatewayStorageLayer gateway, String kind) {
-        return Stream.of(groups(gateway), roles(gateway), policies(gateway), providers(gateway))
+    public static @Nullable IamEntityRegistry<?> ofKind(NamedDocumentStore settings, String kind) {
+        return Stream.of(groups(settings), roles(settings), policies(settings), providers(settings))
                 .filter(records -> records.kind.equals(kind))
                 .findFirst()
                 .orElse(null);

@@ -1,11 +1,11 @@
 package io.spirula.rgw.iam;
 
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.User;
 import io.spirula.rgw.storage.UserSettingNames;
 
 /** Gives users and roles new epochs for {@link SessionRevocation}. */
-public record SessionEpochs(GatewayStorageLayer gateway) {
+public record SessionEpochs(IdGenerator ids) {
     /**
      * Returns an edited user, with a new epoch if its suspension begins or ends. The end counts too, because an earlier
      * release may have begun the suspension without one.
@@ -16,11 +16,11 @@ public record SessionEpochs(GatewayStorageLayer gateway) {
 
     /** Returns a user with a new epoch. Storing it ends all sessions that the user has started, in any role. */
     public User renewed(User user) {
-        return user.withSetting(UserSettingNames.SESSION_EPOCH, gateway.uniqueName());
+        return user.withSetting(UserSettingNames.SESSION_EPOCH, ids.unique());
     }
 
     /** Returns a role with a new epoch. Storing it ends the role's sessions, and those that they have started. */
     Role renewed(Role role) {
-        return role.withSessionEpoch(gateway.uniqueName());
+        return role.withSessionEpoch(ids.unique());
     }
 }

@@ -4,8 +4,10 @@ import io.spirula.common.oidc.OidcClientSettings;
 import io.spirula.common.oidc.OidcIssuer;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.IdGenerator;
+import io.spirula.rgw.storage.NamedDocumentStore;
 import io.spirula.rgw.storage.User;
+import io.spirula.rgw.storage.UserRegistry;
 import io.spirula.rgw.storage.UserSettingNames;
 import io.spirula.rgw.stream.UserThrottle;
 import java.util.List;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * epoch, which its sessions carry and a revocation replaces. A new epoch is random, so it depends on no clock, and an
  * older copy of the store does not reveal it.
  */
-public record SessionRevocation(GatewayStorageLayer gateway) {
+public record SessionRevocation(UserRegistry users, NamedDocumentStore settings, IdGenerator ids) {
     /** Returns the epoch of a user's sessions. It is empty until the first revocation. */
     public static String epoch(User user) {
         return user.settings().getOrDefault(UserSettingNames.SESSION_EPOCH, "");
@@ -36,20 +38,18 @@ public record SessionRevocation(GatewayStorageLayer gateway) {
      * @param owner the role's IAM account, or its tenant
      */
     public CompletableFuture<Role> revokeRole(String owner, String name) {
-        IamEntityRegistry<Role> roles = IamEntityRegistry.roles(gateway);
+        IamEntityRegistry<Role> roles = IamEntityRegistry.roles(settings);
         return roles.findByKey(Role.key(owner, name))
                 .thenApply(found -> S3Error.NO_SUCH_ENTITY.throwIfNull(found, "There is no role %s.", name))
-                .thenCompose(role -> roles.update(role.id(), new SessionEpochs(gateway)::renewed));
+                .thenCompose(role -> roles.update(role.id(), new SessionEpochs(ids)::renewed));
     }
 
     /** Ends the sessions of all members and roles of an IAM account. */
     public CompletableFuture<?> revokeAccount(String account) {
-        IamEntityRegistry<Role> roles = IamEntityRegistry.roles(gateway);
-        SessionEpochs epochs = new SessionEpochs(gateway);
-        return gateway.users()
-                .members(account)
-                .thenCompose(members ->
-                        AsyncLoop.map(members, member -> gateway.users().update(member.id(), epochs::renewed)))
+        IamEntityRegistry<Role> roles = IamEntityRegistry.roles(settings);
+        SessionEpochs epochs = new SessionEpochs(ids);
+        return users.members(account)
+                .thenCompose(members -> AsyncLoop.map(members, member -> users.update(member.id(), epochs::renewed)))
                 .thenCompose(unused -> roles.list(account, Role::id))
                 .thenCompose(ids -> AsyncLoop.map(ids, id -> roles.update(id, epochs::renewed)));
     }
@@ -82,7 +82,7 @@ public record SessionRevocation(GatewayStorageLayer gateway) {
                 : session.role().id();
         return verifyProvider(lineage.provider(), pace)
                 .thenCompose(
-                        unused -> IamEntityRegistry.roles(gateway).paced(pace).findAll(List.copyOf(epochs.keySet())))
+                        unused -> IamEntityRegistry.roles(settings).paced(pace).findAll(List.copyOf(epochs.keySet())))
                 .thenApply(roles -> {
                     Optional<Role> own = roles.stream()
                             .filter(role -> role.id().equals(acting))
@@ -114,7 +114,7 @@ public record SessionRevocation(GatewayStorageLayer gateway) {
         if (client == null) {
             return CompletableFuture.allOf();
         }
-        return IamEntityRegistry.providers(gateway)
+        return IamEntityRegistry.providers(settings)
                 .paced(pace)
                 .find(client.id())
                 .thenAccept(provider -> require(

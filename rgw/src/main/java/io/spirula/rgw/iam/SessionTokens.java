@@ -3,9 +3,10 @@ package io.spirula.rgw.iam;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.keyring.KeyPurpose;
+import io.spirula.rgw.keyring.KeyRing;
 import io.spirula.rgw.keyring.RingKey;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.store.StoreException;
 import java.util.Base64;
 import java.util.List;
@@ -16,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
  * Encrypts STS sessions into session tokens and decrypts them. All gateways of a realm share the keys, so each accepts
  * the tokens of the others. A token is a 16-byte salt for key derivation, followed by the encrypted session.
  */
-public record SessionTokens(GatewayStorageLayer gateway) {
+public record SessionTokens(KeyRing keyRing, IdGenerator ids) {
     private static final String PURPOSE = "session-token/";
     private static final int SALT_BYTES = 16;
     private static final int TAG_BYTES = 16;
@@ -27,25 +28,22 @@ public record SessionTokens(GatewayStorageLayer gateway) {
     public CompletableFuture<String> seal(StsSession session) {
         Bytes plain = Bytes.of(IamJson.text(session));
         S3Error.PACKED_POLICY_TOO_LARGE.throwIf(plain.size() > MAX_BYTES);
-        Bytes salt = Bytes.ofHex(gateway.uniqueName());
-        return gateway.keyRing()
-                .primary(KeyPurpose.TOKENS)
-                .thenApply(RingKey::dataKey)
-                .thenApply(key -> {
-                    Bytes token = Bytes.concat(
-                            List.of(salt, key.cipher(PURPOSE + salt.hex()).seal(plain)));
-                    return Base64.getEncoder().encodeToString(token.toArray());
-                });
+        Bytes salt = Bytes.ofHex(ids.unique());
+        return keyRing.primary(KeyPurpose.TOKENS).thenApply(RingKey::dataKey).thenApply(key -> {
+            Bytes token =
+                    Bytes.concat(List.of(salt, key.cipher(PURPOSE + salt.hex()).seal(plain)));
+            return Base64.getEncoder().encodeToString(token.toArray());
+        });
     }
 
     /** Returns the session of a token. Fails with InvalidToken if the token is not genuine, and with ExpiredToken. */
     public CompletableFuture<StsSession> open(String token) {
-        return gateway.keyRing().tokenKeys().thenApply(keys -> {
+        return keyRing.tokenKeys().thenApply(keys -> {
             StsSession session = keys.stream()
                     .flatMap(key -> open(token, key.dataKey()).stream())
                     .findFirst()
                     .orElseThrow(S3Error.INVALID_TOKEN::exception);
-            S3Error.EXPIRED_TOKEN.throwIf(gateway.clock().now().toEpochMilli() >= session.expiresMs());
+            S3Error.EXPIRED_TOKEN.throwIf(ids.clock().now().toEpochMilli() >= session.expiresMs());
             return session;
         });
     }

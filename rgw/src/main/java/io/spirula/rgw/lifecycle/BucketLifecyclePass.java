@@ -15,11 +15,14 @@ import io.spirula.rgw.replication.ReplicationLog;
 import io.spirula.rgw.s3.lock.ObjectLock;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketObjects;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.MultipartUploads;
 import io.spirula.rgw.storage.NotificationEventCause;
 import io.spirula.rgw.storage.ObjectListing;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.ObjectVersion;
+import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -55,7 +58,10 @@ final class BucketLifecyclePass {
     private static final NotificationEventCause CAUSE =
             new NotificationEventCause("", "", "", "LifecycleTransition", "LifecycleExpiration");
 
-    private final GatewayStorageLayer gateway;
+    private final GatewayMetadata metadata;
+    private final ObjectStorage storage;
+    private final IdGenerator ids;
+    private final BackgroundTasks background;
     private final Duration day;
     private final LifecycleWorker.BucketPassLease lease;
     private Bucket bucket;
@@ -74,8 +80,17 @@ final class BucketLifecyclePass {
     private final List<String> kept = new ArrayList<>();
 
     BucketLifecyclePass(
-            GatewayStorageLayer gateway, Bucket bucket, Duration day, LifecycleWorker.BucketPassLease lease) {
-        this.gateway = gateway;
+            GatewayMetadata metadata,
+            ObjectStorage storage,
+            IdGenerator ids,
+            BackgroundTasks background,
+            Bucket bucket,
+            Duration day,
+            LifecycleWorker.BucketPassLease lease) {
+        this.metadata = metadata;
+        this.storage = storage;
+        this.ids = ids;
+        this.background = background;
         this.bucket = bucket;
         this.day = day;
         this.lease = lease;
@@ -107,7 +122,7 @@ final class BucketLifecyclePass {
     }
 
     private CompletableFuture<ObjectListing> list(Bytes prefix, Bytes after, @Nullable String afterVersion) {
-        return gateway.objects(bucket)
+        return storage.objects(bucket)
                 .listVersions(new ObjectListing.Query(prefix, Bytes.EMPTY, after, afterVersion, pageSize()));
     }
 
@@ -122,11 +137,12 @@ final class BucketLifecyclePass {
 
     /** Reads the bucket again. Returns its rules, or null if the bucket or its rules are gone. */
     private CompletableFuture<@Nullable LifecycleConfiguration> refresh() {
-        return gateway.replication()
+        return metadata.multisite()
+                .callbacks()
                 .arrivedUntil()
                 .thenCompose(time -> {
                     arrivedUntil = time;
-                    return gateway.buckets().findAgain(bucket);
+                    return metadata.buckets().findAgain(bucket);
                 })
                 .thenApply(found -> {
                     if (found == null) {
@@ -149,7 +165,7 @@ final class BucketLifecyclePass {
 
     private CompletableFuture<Void> apply(
             LifecycleConfiguration rules, ObjectListing page, @Nullable ObjectListing following) {
-        Instant now = gateway.clock().earliestNow();
+        Instant now = ids.clock().earliestNow();
         BucketObjects objects = objects();
         List<List<Supplier<CompletableFuture<?>>>> changes = new ArrayList<>();
         List<ObjectListing.Entry> entries = page.entries();
@@ -205,10 +221,10 @@ final class BucketLifecyclePass {
         if (replication == null || replication.ruleFor(candidate.key(), candidate.version()) == null) {
             return completedFuture(false);
         }
-        if (gateway.replication().sharesWithSender(bucket, candidate.key())) {
+        if (metadata.multisite().callbacks().sharesWithSender(bucket, candidate.key())) {
             return completedFuture(action instanceof Action.Expire);
         }
-        return new ReplicationLog(gateway, bucket)
+        return new ReplicationLog(metadata, storage.store(), ids, bucket)
                 .status(candidate.key(), candidate.version())
                 .thenApply(status -> status.isPresent() && status.get() != ReplicationLog.Status.COMPLETED);
     }
@@ -216,8 +232,8 @@ final class BucketLifecyclePass {
     /** Returns the bucket's objects, whose changes fail once the bucket has other rules or another versioning. */
     private BucketObjects objects() {
         Bucket read = bucket;
-        return gateway.objects(read, CAUSE, null)
-                .requiring(() -> gateway.buckets()
+        return storage.objects(read, CAUSE, null)
+                .requiring(() -> metadata.buckets()
                         .readAgain(read)
                         .thenAccept(now -> S3Error.PRECONDITION_FAILED.throwUnless(now.versioning() == read.versioning()
                                 && now.hasSameDocuments(
@@ -261,8 +277,7 @@ final class BucketLifecyclePass {
     private boolean skip(LifecycleCandidate candidate, Throwable error) {
         if (!(error instanceof S3Exception)) {
             String reason = UriEncoding.encodePath(candidate.key().utf8()) + ": " + error;
-            gateway.background()
-                    .failed("move objects of bucket " + bucket.name() + " to another storage class", reason);
+            background.failed("move objects of bucket " + bucket.name() + " to another storage class", reason);
         }
         return false;
     }
@@ -291,7 +306,7 @@ final class BucketLifecyclePass {
 
     private CompletableFuture<Void> abortUploads(LifecycleConfiguration rules, Bytes prefix) {
         MultipartUploads uploads = objects().uploads();
-        Instant now = gateway.clock().earliestNow();
+        Instant now = ids.clock().earliestNow();
         ObjectListing.Query first = ObjectListing.Query.first(prefix, pageSize());
         return AsyncLoop.follow(
                 first,

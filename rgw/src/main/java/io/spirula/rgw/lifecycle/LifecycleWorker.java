@@ -6,8 +6,10 @@ import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.lifecycle.LifecycleProgress.Status;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketRegistry;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.NamedDocumentStore;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Duration;
@@ -21,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param day the length of a day, which tests shorten (rgw_lc_debug_interval)
  */
-public record LifecycleWorker(GatewayStorageLayer gateway, Duration day) {
+public record LifecycleWorker(
+        GatewayMetadata metadata, ObjectStorage storage, IdGenerator ids, BackgroundTasks background, Duration day) {
     /** The bucket document that suspends the rules, because an import has copied only a part of the versions. */
     public static final String SUSPENDED = "lifecycle-suspended";
 
@@ -41,12 +44,12 @@ public record LifecycleWorker(GatewayStorageLayer gateway, Duration day) {
 
     /** Processes the buckets that are due today and that no other gateway is processing. */
     public CompletableFuture<Void> run() {
-        return gateway.buckets().each(bucket -> attempt(bucket, false));
+        return metadata.buckets().each(bucket -> attempt(bucket, false));
     }
 
     /** Processes all buckets now, even if they have been processed today. */
     public CompletableFuture<Void> processAll() {
-        return gateway.buckets().each(bucket -> attempt(bucket, true));
+        return metadata.buckets().each(bucket -> attempt(bucket, true));
     }
 
     /** Applies a bucket's lifecycle rules. After a failure, the worker does the other buckets before it fails, too. */
@@ -54,7 +57,7 @@ public record LifecycleWorker(GatewayStorageLayer gateway, Duration day) {
         CompletableFuture<Boolean> pass = FutureFailures.attempt(
                         () -> process(bucket, now).thenApply(unused -> true))
                 .exceptionally(BucketRegistry.ifRemoved(false));
-        return gateway.background()
+        return background
                 .run("apply the lifecycle of bucket " + bucket.name(), () -> pass)
                 .thenCompose(ignored -> pass)
                 .exceptionally(error -> {
@@ -64,7 +67,7 @@ public record LifecycleWorker(GatewayStorageLayer gateway, Duration day) {
 
     /** Returns how far the rules of a bucket have been applied. */
     public CompletableFuture<LifecycleProgress> progress(Bucket bucket) {
-        return gateway.settings(bucket).find(KIND, PROGRESS).thenApply(LifecycleProgress::of);
+        return storage.settings(bucket).find(KIND, PROGRESS).thenApply(LifecycleProgress::of);
     }
 
     /** Processes one bucket now, even if it has been processed today. */
@@ -76,13 +79,13 @@ public record LifecycleWorker(GatewayStorageLayer gateway, Duration day) {
         if (bucket.document(LifecycleConfiguration.DOCUMENT) == null || bucket.document(SUSPENDED) != null) {
             return CompletableFuture.completedFuture(null);
         }
-        if (!gateway.clock().isTrusted()) {
+        if (!ids.clock().isTrusted()) {
             return now
                     ? CompletableFuture.failedFuture(new StoreException(
                             "nothing expires while this host's clock is in doubt: correct it, or see clock_jump_hold"))
                     : CompletableFuture.completedFuture(null);
         }
-        NamedDocumentStore settings = gateway.settings(bucket);
+        NamedDocumentStore settings = storage.settings(bucket);
         return settings.find(KIND, PROGRESS).thenCompose(stored -> {
             LifecycleProgress begun = begin(LifecycleProgress.of(stored), now);
             if (begun == null) {
@@ -95,7 +98,8 @@ public record LifecycleWorker(GatewayStorageLayer gateway, Duration day) {
     }
 
     private CompletableFuture<Void> process(Bucket bucket, BucketPassLease lease) {
-        CompletableFuture<Void> pass = new BucketLifecyclePass(gateway, bucket, day, lease).run();
+        CompletableFuture<Void> pass =
+                new BucketLifecyclePass(metadata, storage, ids, background, bucket, day, lease).run();
         return pass.handle((x, error) -> error == null ? Status.COMPLETE : Status.FAILED)
                 .thenCompose(lease::end)
                 .thenCompose(x -> pass);
@@ -106,7 +110,7 @@ public record LifecycleWorker(GatewayStorageLayer gateway, Duration day) {
      * gateway holds the lease.
      */
     private @Nullable LifecycleProgress begin(LifecycleProgress last, boolean evenIfDone) {
-        Instant now = gateway.clock().steadyNow();
+        Instant now = ids.clock().steadyNow();
         boolean unfinished = last.status() == Status.PROCESSING || last.status() == Status.FAILED;
         if (unfinished && !evenIfDone) {
             return ClockGuard.isPending(last.renewed().plus(LEASE), LEASE, now)
@@ -138,11 +142,11 @@ public record LifecycleWorker(GatewayStorageLayer gateway, Duration day) {
 
         /** Records the progress. Returns false if another gateway has taken over. */
         CompletableFuture<Boolean> renew(Bytes cursor) {
-            return replace(progress.with(Status.PROCESSING, gateway.clock().steadyNow(), cursor));
+            return replace(progress.with(Status.PROCESSING, ids.clock().steadyNow(), cursor));
         }
 
         private CompletableFuture<Boolean> end(Status status) {
-            return replace(progress.with(status, gateway.clock().steadyNow(), progress.cursor()));
+            return replace(progress.with(status, ids.clock().steadyNow(), progress.cursor()));
         }
 
         private CompletableFuture<Boolean> replace(LifecycleProgress next) {

@@ -7,8 +7,11 @@ import io.spirula.common.stream.AttemptOutcome;
 import io.spirula.rgw.repair.RepairProgress;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketRegistry;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.store.rados.RadosStore;
+import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,13 +19,19 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The services that the steps of a migration share. */
-record MigrationContext(GatewayStorageLayer gateway, RadosStore store, RepairProgress progress) {
+record MigrationContext(
+        GatewayMetadata metadata,
+        ObjectStorage storage,
+        IdGenerator ids,
+        BackgroundTasks background,
+        RadosStore store,
+        RepairProgress progress) {
     /** Runs an action for each bucket that may have objects, and stops at the first failure. */
     CompletableFuture<Void> eachBucket(Function<Bucket, CompletableFuture<?>> action) {
         Function<List<Bucket>, CompletableFuture<?>> visit = page -> AsyncLoop.each(
                 page,
                 bucket -> action.apply(bucket).thenApply(x -> true).exceptionally(BucketRegistry.ifRemoved(false)));
-        BucketRegistry buckets = gateway.buckets();
+        BucketRegistry buckets = metadata.buckets();
         return buckets.orphans()
                 .thenCompose(visit::apply)
                 .thenCompose(x -> AsyncLoop.<Bucket>pages(
@@ -32,8 +41,9 @@ record MigrationContext(GatewayStorageLayer gateway, RadosStore store, RepairPro
 
     /** Passes all moves that a plan needs to a visitor, a few at a time. */
     CompletableFuture<Void> scan(MigrationPlan plan, Function<List<PendingMove>, CompletableFuture<?>> visitor) {
-        return eachBucket(bucket -> new MisplacedDataScan(gateway, bucket, plan, progress, visitor).run())
-                .thenCompose(x -> new MisplacedPackScan(gateway, plan).run(progress, visitor));
+        return eachBucket(
+                        bucket -> new MisplacedDataScan(metadata, storage, ids, bucket, plan, progress, visitor).run())
+                .thenCompose(x -> new MisplacedPackScan(metadata.buckets(), storage, ids, plan).run(progress, visitor));
     }
 
     /**
@@ -41,9 +51,9 @@ record MigrationContext(GatewayStorageLayer gateway, RadosStore store, RepairPro
      * if the time is up before.
      */
     CompletableFuture<Boolean> await(Duration most, Supplier<CompletableFuture<String>> check) {
-        long startNanos = gateway.clock().nanoTime();
+        long startNanos = ids.clock().nanoTime();
         return AsyncLoop.retry(attempt -> check.get().thenCompose(reason -> {
-            Duration waited = Duration.ofNanos(gateway.clock().nanoTime() - startNanos);
+            Duration waited = Duration.ofNanos(ids.clock().nanoTime() - startNanos);
             if (reason.isEmpty() || waited.compareTo(most) >= 0) {
                 return completedFuture(AttemptOutcome.done(reason.isEmpty()));
             }

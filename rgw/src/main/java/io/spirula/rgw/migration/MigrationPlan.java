@@ -1,7 +1,9 @@
 package io.spirula.rgw.migration;
 
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.NamedDocumentStore;
+import io.spirula.rgw.storage.StoragePools;
+import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.StorageClassPlacement.SourceState;
 import io.spirula.rgw.store.StoreException;
@@ -87,7 +89,7 @@ record MigrationPlan(StorageClassPlacement placement, String target) {
      *
      * @return a future that fails with a {@link StoreException} if the stored placement is no longer {@code before}
      */
-    CompletableFuture<Void> store(GatewayStorageLayer gateway, StorageClassPlacement before) {
+    CompletableFuture<Void> store(GatewayStore store, StoragePools pools, StorageClassPlacement before) {
         Map<String, String> old = before.settings();
         Map<String, String> now = placement.settings();
         List<NamedDocumentStore.Edit> edits = Stream.of(
@@ -97,14 +99,14 @@ record MigrationPlan(StorageClassPlacement placement, String target) {
                 .map(name -> new NamedDocumentStore.Edit(name, old.get(name), now.get(name)))
                 .toList();
         // These settings are neither cached nor replicated.
-        return new NamedDocumentStore(gateway.store().table(GatewayStorageLayer.ROOT))
-                .replace(GatewayStorageLayer.GLOBAL, edits)
-                .thenCompose(held -> requireStored(gateway));
+        return new NamedDocumentStore(store.table(GatewayMetadata.ROOT))
+                .replace(GatewayMetadata.GLOBAL, edits)
+                .thenCompose(held -> requireStored(pools));
     }
 
     /** Fails with a {@link StoreException} unless this plan is the stored one. */
-    CompletableFuture<Void> requireStored(GatewayStorageLayer gateway) {
-        return gateway.refreshPlacement().thenAccept(stored -> {
+    CompletableFuture<Void> requireStored(StoragePools pools) {
+        return pools.refresh().thenAccept(stored -> {
             if (!stored.equals(placement)) {
                 throw new StoreException("another command has changed the pools of the storage classes meanwhile");
             }

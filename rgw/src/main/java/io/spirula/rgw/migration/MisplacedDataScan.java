@@ -16,9 +16,11 @@ import io.spirula.rgw.repair.RepairProgress;
 import io.spirula.rgw.storage.BlobRef;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketObjects;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.MultipartUpload;
 import io.spirula.rgw.storage.MultipartUploads;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.UploadedPart;
 import io.spirula.rgw.store.CellAddress;
@@ -44,7 +46,9 @@ import java.util.stream.Stream;
  * @param visitor gets the moves of one page after the other
  */
 record MisplacedDataScan(
-        GatewayStorageLayer gateway,
+        GatewayMetadata metadata,
+        ObjectStorage storage,
+        IdGenerator ids,
         Bucket bucket,
         MigrationPlan plan,
         RepairProgress progress,
@@ -56,8 +60,8 @@ record MisplacedDataScan(
     private static final int BATCH = 64;
 
     CompletableFuture<Void> run() {
-        Table table = gateway.store().table(bucket.table());
-        return new BucketIndexRepair(gateway, bucket, progress)
+        Table table = storage.store().table(bucket.table());
+        return new BucketIndexRepair(metadata.multisite(), storage, ids, bucket, progress)
                 .eachDoubtful(Bytes.EMPTY, this::visitDoubtful)
                 .thenCompose(x -> ScanPosition.start(TableSection.PART)
                         .eachPage(table, PAGE, page -> visit(page, part -> ofPart(table, part))))
@@ -96,11 +100,11 @@ record MisplacedDataScan(
             String place = slot.pack().place();
             return completedFuture(
                     plan.isMisplaced(version.storageClass(), place) && !plan.isSource(GatewayPools.ofPlace(place))
-                            ? Optional.of(new MisplacedPackScan(gateway, plan)
+                            ? Optional.of(new MisplacedPackScan(metadata.buckets(), storage, ids, plan)
                                     .move(bucket.id(), slot.pack(), slot.length(), version.storageClass()))
                             : Optional.empty());
         }
-        BucketObjects objects = gateway.objects(bucket);
+        BucketObjects objects = storage.objects(bucket);
         return objects.parts(entry.row(), version)
                 .exceptionallyCompose(FutureFailures.orElse(VersionReplacedException.class, List.of()))
                 .thenApply(parts -> ifMisplaced(
@@ -129,7 +133,7 @@ record MisplacedDataScan(
                                 entry.row(),
                                 upload.storageClass(),
                                 List.of(part.blob()),
-                                () -> gateway.objects(bucket)
+                                () -> storage.objects(bucket)
                                         .mover(entry.row())
                                         .relocatePart(cell, entry.value(), upload.storageClass()))));
     }
@@ -138,13 +142,13 @@ record MisplacedDataScan(
         if (doubt.blobs().stream().noneMatch(blob -> plan.retired().contains(GatewayPools.ofPlace(blob.place())))) {
             return CompletableFuture.allOf();
         }
-        return DoubtfulObjectMove.of(gateway.backtraces().orElseThrow(), doubt).thenCompose(move -> {
+        return DoubtfulObjectMove.of(storage.backtraces().orElseThrow(), doubt).thenCompose(move -> {
             String name = name("doubtful", doubt.key());
             if (!move.isPossible()) {
                 throw new StoreException(name + " cannot move: restore or delete it with 'radosgw-admin bucket check'");
             }
             return visitor.apply(List.of(new PendingMove(
-                    name, doubt.blobs(), plan.poolOf(move.storageClass()), () -> move.run(gateway.objects(bucket)))));
+                    name, doubt.blobs(), plan.poolOf(move.storageClass()), () -> move.run(storage.objects(bucket)))));
         });
     }
 

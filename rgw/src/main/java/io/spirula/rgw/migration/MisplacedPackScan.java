@@ -13,7 +13,8 @@ import io.spirula.rgw.packer.PackMaintenance;
 import io.spirula.rgw.repair.RepairProgress;
 import io.spirula.rgw.storage.BlobRef;
 import io.spirula.rgw.storage.BucketRegistry;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.IdGenerator;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.StorageClassPlacement;
@@ -28,11 +29,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Lists the source pools, and finds the packs that a plan moves. No version leads to a pack that has only garbage. */
-record MisplacedPackScan(GatewayStorageLayer gateway, MigrationPlan plan) {
+record MisplacedPackScan(BucketRegistry buckets, ObjectStorage storage, IdGenerator ids, MigrationPlan plan) {
     private static final int PARALLEL = 8;
 
     CompletableFuture<Void> run(RepairProgress progress, Function<List<PendingMove>, CompletableFuture<?>> visitor) {
-        StoreRepair driver = gateway.store().repair().orElseThrow();
+        StoreRepair driver = storage.store().repair().orElseThrow();
         List<String> places =
                 plan.sources().stream().map(StorageClassPlacement::placeOfPool).toList();
         return AsyncLoop.each(
@@ -55,7 +56,7 @@ record MisplacedPackScan(GatewayStorageLayer gateway, MigrationPlan plan) {
     }
 
     private CompletableFuture<Optional<PendingMove>> examine(BlobAddress pack) {
-        PackStore packs = new PackStore(gateway.store());
+        PackStore packs = new PackStore(storage.store());
         boolean isRetired = plan.retired().contains(GatewayPools.ofPlace(pack.place()));
         return packs.state(pack)
                 .thenCompose(found -> {
@@ -96,9 +97,9 @@ record MisplacedPackScan(GatewayStorageLayer gateway, MigrationPlan plan) {
     }
 
     private CompletableFuture<Void> relocate(String bucketId, BlobAddress pack) {
-        return new PackMaintenance(gateway)
+        return new PackMaintenance(buckets, storage, ids)
                 .relocate(bucketId, pack)
-                .thenCompose(x -> new PackStore(gateway.store()).state(pack))
+                .thenCompose(x -> new PackStore(storage.store()).state(pack))
                 // The garbage collector removes the packs of a deleted bucket.
                 .exceptionally(BucketRegistry.ifRemoved(Optional.empty()))
                 .thenAccept(rest -> {

@@ -8,7 +8,6 @@ import io.spirula.common.format.NumberFormats;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.VersionReplacedException;
-import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.store.StoreException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -52,7 +51,7 @@ final class MoveRunner {
     MoveRunner(MigrationContext context, long totalBytes) {
         this.context = context;
         this.totalBytes = totalBytes;
-        clock = context.gateway().clock();
+        clock = context.ids().clock();
         reportedNanos = clock.nanoTime();
     }
 
@@ -79,9 +78,8 @@ final class MoveRunner {
     private CompletableFuture<List<PendingMove>> admit(MigrationPlan plan, Queue<PendingMove> left) {
         List<PendingMove> batch = new ArrayList<>();
         PendingMove first = left.element();
-        GatewayStorageLayer gateway = context.gateway();
         return context.await(
-                        gateway.garbageDelay().plus(RELEASE),
+                        context.storage().garbageDelay().plus(RELEASE),
                         () -> space(plan).thenCompose(free -> {
                             while (!left.isEmpty()
                                     && left.element().bytes()
@@ -92,7 +90,8 @@ final class MoveRunner {
                                 batch.add(move);
                             }
                             return batch.isEmpty()
-                                    ? gateway.garbageCollector()
+                                    ? context.storage()
+                                            .garbageCollector()
                                             .collect(false)
                                             .thenApply(x -> "the space of moved data")
                                     : completedFuture("");
@@ -110,7 +109,7 @@ final class MoveRunner {
         if (space != null && clock.nanoTime() - readNanos < INTERVAL_NANOS) {
             return completedFuture(space);
         }
-        return plan.requireStored(context.gateway())
+        return plan.requireStored(context.storage().pools())
                 .thenCompose(x -> ClusterSpace.read(context.store().client()))
                 .thenApply(read -> {
                     recentBytes.forEach(read::add);

@@ -9,13 +9,17 @@ import io.spirula.librados.AsyncRados;
 import io.spirula.librados.ClusterAccess;
 import io.spirula.rgw.repair.BucketIndexRepair;
 import io.spirula.rgw.repair.RepairProgress;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
+import io.spirula.rgw.storage.MultisiteLink;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.store.PlacementLease;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.StorageClassPlacement.SourceState;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.rados.GatewayPools;
 import io.spirula.rgw.store.rados.RadosStore;
+import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -44,14 +48,20 @@ public final class PoolMigration {
     private static final int MOST_PASSES = 5;
 
     private final MigrationContext context;
-    private final GatewayStorageLayer gateway;
+    private final MultisiteLink multisite;
+    private final ObjectStorage storage;
+    private final IdGenerator ids;
+    private final BackgroundTasks background;
     private final StorageClassPlacement before;
     private final MigrationSurvey survey = new MigrationSurvey();
     private MigrationPlan plan;
 
     private PoolMigration(MigrationContext context, StorageClassPlacement before, MigrationPlan plan) {
         this.context = context;
-        this.gateway = context.gateway();
+        this.multisite = context.metadata().multisite();
+        this.storage = context.storage();
+        this.ids = context.ids();
+        this.background = context.background();
         this.before = before;
         this.plan = plan;
     }
@@ -64,17 +74,24 @@ public final class PoolMigration {
      * @throws StoreException if the store permits no migration to this pool
      */
     public static CompletableFuture<PoolMigration> plan(
-            GatewayStorageLayer gateway, String storageClass, String pool, Consumer<String> lines) {
-        if (!(gateway.store() instanceof RadosStore store)) {
+            GatewayMetadata metadata,
+            ObjectStorage storage,
+            IdGenerator ids,
+            BackgroundTasks background,
+            String storageClass,
+            String pool,
+            Consumer<String> lines) {
+        if (!(storage.store() instanceof RadosStore store)) {
             throw new StoreException("a standalone gateway has no pools");
         }
 
         if (!GatewayPools.mayHoldBlobs(pool)) {
             throw new StoreException("the pool '" + pool + "' cannot hold the data of objects");
         }
-        var context = new MigrationContext(gateway, store, new RepairProgress(gateway.clock(), lines));
+        var context =
+                new MigrationContext(metadata, storage, ids, background, store, new RepairProgress(ids.clock(), lines));
         return AsyncLoop.pause(store.reactor(), Duration.ZERO)
-                .thenCompose(x -> gateway.refreshPlacement())
+                .thenCompose(x -> storage.pools().refresh())
                 .thenCompose(present ->
                         new PoolMigration(context, present, MigrationPlan.of(present, storageClass, pool)).survey());
     }
@@ -156,7 +173,8 @@ public final class PoolMigration {
 
     private CompletableFuture<Boolean> switchPools() {
         AsyncRados rados = context.store().client();
-        return gateway.checkPool(plan.target())
+        return storage.pools()
+                .check(plan.target())
                 .thenCompose(x -> ClusterSpace.read(rados))
                 .thenCompose(space -> {
                     requireUsable(space.map());
@@ -167,7 +185,7 @@ public final class PoolMigration {
                 // This changes nothing, but fails in time if the caller lacks the right.
                 .thenCompose(x -> GatewayPools.publishDefaultDataPool(
                         rados, new MigrationPlan(before, plan.target()).defaultPool()))
-                .thenCompose(x -> plan.store(gateway, before))
+                .thenCompose(x -> plan.store(storage.store(), storage.pools(), before))
                 .thenCompose(x -> GatewayPools.publishDefaultDataPool(rados, plan.defaultPool()));
     }
 
@@ -184,16 +202,16 @@ public final class PoolMigration {
     private CompletableFuture<Void> drain(Duration uploadWait) {
         MoveRunner runner = new MoveRunner(context, survey.bytes());
         RetiredPools retired = new RetiredPools(context, plan.retired());
-        long startNanos = gateway.clock().nanoTime();
+        long startNanos = ids.clock().nanoTime();
         CompletableFuture<?> closed = plan.sources().stream().allMatch(plan.placement()::isClosed)
                 ? CompletableFuture.allOf()
                 : runner.pass(plan)
                         .thenCompose(x -> awaitGateways("to use the new pool"))
                         .thenCompose(x -> retired.awaitUploads(
-                                uploadWait.minusNanos(gateway.clock().nanoTime() - startNanos)))
+                                uploadWait.minusNanos(ids.clock().nanoTime() - startNanos)))
                         .thenCompose(x -> advance(plan.with(retired.pools(), SourceState.CLOSED)));
         return closed.thenCompose(x -> awaitGateways("to stop writing to the old pool"))
-                .thenCompose(x -> gateway.moveMetadataCopy())
+                .thenCompose(x -> storage.pools().moveMetadataCopy())
                 .thenCompose(x -> AsyncLoop.retry(number -> moveTheRest(runner, retired, number)))
                 .thenCompose(x -> completeBacktraces())
                 .thenCompose(x -> advance(plan.with(plan.sources(), null).with(retired.pools(), SourceState.EMPTY)));
@@ -207,7 +225,7 @@ public final class PoolMigration {
 
     private CompletableFuture<AttemptOutcome<Boolean>> moveTheRest(
             MoveRunner runner, RetiredPools retired, int number) {
-        return plan.requireStored(gateway)
+        return plan.requireStored(storage.pools())
                 .thenCompose(x -> retired.cancelUploads())
                 .thenCompose(x -> runner.pass(plan))
                 .thenCompose(pass -> retired.awaitGarbage()
@@ -234,14 +252,14 @@ public final class PoolMigration {
     /** Records the versions whose move was interrupted between its commit and the update of its backtrace. */
     private CompletableFuture<Void> completeBacktraces() {
         boolean isResumed = !new MigrationPlan(before, plan.target()).sources().isEmpty();
-        return isResumed || gateway.background().failures() > 0
-                ? context.eachBucket(
-                        bucket -> new BucketIndexRepair(gateway, bucket, context.progress()).refreshBacktraces())
+        return isResumed || background.failures() > 0
+                ? context.eachBucket(bucket ->
+                        new BucketIndexRepair(multisite, storage, ids, bucket, context.progress()).refreshBacktraces())
                 : CompletableFuture.allOf();
     }
 
     private CompletableFuture<Void> advance(MigrationPlan next) {
-        return next.store(gateway, plan.placement()).thenRun(() -> plan = next);
+        return next.store(storage.store(), storage.pools(), plan.placement()).thenRun(() -> plan = next);
     }
 
     private void say(String line) {

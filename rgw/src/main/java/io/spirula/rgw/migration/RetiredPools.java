@@ -5,7 +5,6 @@ import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.LoopStep;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.GarbageEntry;
-import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.IntactShardScan;
 import io.spirula.rgw.store.RowCompareAndSet;
@@ -47,28 +46,27 @@ record RetiredPools(MigrationContext context, List<String> pools) {
             // An upload relies on its entry until that is due, to tell a cancellation from its own commit.
             Instant due = old.received() < 0
                     ? old.due().plusSeconds(1)
-                    : context.gateway()
-                            .clock()
-                            .steadyNow()
-                            .plus(context.gateway().garbageDelay());
+                    : context.ids().clock().steadyNow().plus(context.storage().garbageDelay());
             Bytes canceled = GarbageEntry.CODEC.toBytes(new GarbageEntry(due, old.blobs()));
             return listed.table
                     .commit(new RowCompareAndSet(listed.entry.row())
                             .replace(listed.cell(), listed.entry.value(), canceled)
                             .evenIfSealed())
                     .thenCompose(held ->
-                            held ? context.gateway().garbageCollector().removeUpload(old) : CompletableFuture.allOf());
+                            held ? context.storage().garbageCollector().removeUpload(old) : CompletableFuture.allOf());
         });
     }
 
     /** Collects garbage as it becomes due, until the pools have none. */
     CompletableFuture<Void> awaitGarbage() {
-        GatewayStorageLayer gateway = context.gateway();
         String reason = " old copies, which stay for downloads (rgw_gc_obj_min_wait is "
-                + gateway.garbageDelay().toSeconds() + " s)";
+                + context.storage().garbageDelay().toSeconds() + " s)";
         return context.await(
-                        gateway.garbageDelay().plus(LONGEST_DOWNLOAD),
-                        () -> gateway.garbageCollector().collect(false).thenCompose(x -> describe(false, reason)))
+                        context.storage().garbageDelay().plus(LONGEST_DOWNLOAD),
+                        () -> context.storage()
+                                .garbageCollector()
+                                .collect(false)
+                                .thenCompose(x -> describe(false, reason)))
                 .thenAccept(isCollected -> {
                     if (!isCollected) {
                         throw new StoreException("downloads still read from " + String.join(", ", pools));
@@ -118,6 +116,6 @@ record RetiredPools(MigrationContext context, List<String> pools) {
         return pools.isEmpty()
                 ? CompletableFuture.allOf()
                 : context.eachBucket(scan)
-                        .thenCompose(x -> context.gateway().buckets().eachDeleted(scan));
+                        .thenCompose(x -> context.metadata().buckets().eachDeleted(scan));
     }
 }

@@ -7,7 +7,7 @@ import io.spirula.common.http.message.UriEncoding;
 import io.spirula.common.json.JsonFormatter;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.MultisiteLink;
 import io.spirula.rgw.storage.NotificationEventCause;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.Versioning;
@@ -30,7 +30,7 @@ final class EventDocument {
             String id) {
         Formatter out = JsonFormatter.compact().openObject("");
         out.openArray("Records").openObject("");
-        out.put("eventVersion", "2.2").put("eventSource", "ceph:s3").put("awsRegion", GatewayStorageLayer.REGION);
+        out.put("eventVersion", "2.2").put("eventSource", "ceph:s3").put("awsRegion", MultisiteLink.REGION);
         out.put("eventTime", XmlWriter.time(now)).put("eventName", event);
         out.openObject("userIdentity").put("principalId", cause.user()).close();
         out.openObject("requestParameters")

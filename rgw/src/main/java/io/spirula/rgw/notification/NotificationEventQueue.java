@@ -9,11 +9,13 @@ import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.NamedDocumentStore;
 import io.spirula.rgw.storage.NotificationEventCause;
 import io.spirula.rgw.storage.ObjectChangeLog;
 import io.spirula.rgw.storage.ObjectChangeObserver;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.User;
 import io.spirula.rgw.store.RowCompareAndSet;
@@ -146,7 +148,10 @@ public final class NotificationEventQueue implements ObjectChangeObserver {
 
     private record TopicAndOwner(String topic, String owner) {}
 
-    private final GatewayStorageLayer gateway;
+    private final GatewayMetadata metadata;
+    private final ObjectStorage storage;
+    private final IdGenerator ids;
+    private final BackgroundTasks background;
     private final TopicRegistry topics;
     private final Sender sender;
     private final Map<TopicAndOwner, TopicQueue> topicQueues = new HashMap<>();
@@ -169,14 +174,28 @@ public final class NotificationEventQueue implements ObjectChangeObserver {
     private long heldBytes;
     private int active;
 
-    public NotificationEventQueue(GatewayStorageLayer gateway, Sender sender) {
-        this(gateway, sender, MAX_STORED);
+    public NotificationEventQueue(
+            GatewayMetadata metadata,
+            ObjectStorage storage,
+            IdGenerator ids,
+            BackgroundTasks background,
+            Sender sender) {
+        this(metadata, storage, ids, background, sender, MAX_STORED);
     }
 
-    NotificationEventQueue(GatewayStorageLayer gateway, Sender sender, int maxStored) {
+    NotificationEventQueue(
+            GatewayMetadata metadata,
+            ObjectStorage storage,
+            IdGenerator ids,
+            BackgroundTasks background,
+            Sender sender,
+            int maxStored) {
         this.maxStored = maxStored;
-        this.gateway = gateway;
-        this.topics = new TopicRegistry(gateway);
+        this.metadata = metadata;
+        this.storage = storage;
+        this.ids = ids;
+        this.background = background;
+        this.topics = new TopicRegistry(metadata.settings());
         this.sender = sender;
     }
 
@@ -197,7 +216,7 @@ public final class NotificationEventQueue implements ObjectChangeObserver {
         if (!event.isEmpty()
                 && !cause.equals(NotificationEventCause.NONE)
                 && bucket.document(NotificationRule.DOCUMENT) != null) {
-            Instant now = gateway.clock().latestNow();
+            Instant now = ids.clock().latestNow();
             QueryParameters owners = new QueryParameters(bucket.documents().getOrDefault(NotificationRule.OWNERS, ""));
             Map<String, String> tags = version.tags();
             boolean mayBeRefused =
@@ -210,14 +229,14 @@ public final class NotificationEventQueue implements ObjectChangeObserver {
                     requireRoom(bucket, arn(rule));
                 }
                 if (matches) {
-                    String id = gateway.uniqueName();
+                    String id = ids.unique();
                     ObjectVersion shown = bytes < MAX_DETAILED_BYTES ? version : version.withoutMetadata();
                     Bytes document = EventDocument.of(bucket, cause, event, rule.id(), key, shown, now, id);
                     bytes += document.size();
                     String arn = arn(rule);
                     StoredEvent stored = new StoredEvent(arn, owners.get(arn, bucket.owner()), now, document);
                     ObjectChangeLog.add(change, StoredEvent.PREFIX + id, StoredEvent.CODEC.toBytes(stored));
-                    events.add(new QueuedEvent(gateway.changeLog(bucket), key, StoredEvent.PREFIX + id, stored));
+                    events.add(new QueuedEvent(storage.changeLog(bucket), key, StoredEvent.PREFIX + id, stored));
                 }
             }
         }
@@ -259,16 +278,15 @@ public final class NotificationEventQueue implements ObjectChangeObserver {
             active++;
             load.active++;
             queue.active++;
-            gateway.background()
-                    .start("send the queued events", () -> AsyncLoop.whileTrue(() -> sendNext(queue, load)), () -> {
-                        active--;
-                        if (--queue.active == 0) {
-                            topicQueues.remove(to);
-                        }
-                        if (--load.active == 0) {
-                            loads.remove(to.owner);
-                        }
-                    });
+            background.start("send the queued events", () -> AsyncLoop.whileTrue(() -> sendNext(queue, load)), () -> {
+                active--;
+                if (--queue.active == 0) {
+                    topicQueues.remove(to);
+                }
+                if (--load.active == 0) {
+                    loads.remove(to.owner);
+                }
+            });
         }
     }
 
@@ -278,7 +296,7 @@ public final class NotificationEventQueue implements ObjectChangeObserver {
         if (next == null) {
             return CompletableFuture.completedFuture(false);
         }
-        return gateway.background()
+        return background
                 .run("send an event", () -> send(next, Instant.MAX, new HashMap<>()))
                 .thenApply(x -> {
                     held.remove(next.name);
@@ -336,8 +354,8 @@ public final class NotificationEventQueue implements ObjectChangeObserver {
         String arn = event.event.topic();
         if (error == null) {
             paused.remove(arn);
-            gateway.background().succeeded(sending(arn));
-            gateway.background().succeeded(keeping(arn));
+            background.succeeded(sending(arn));
+            background.succeeded(keeping(arn));
             return true;
         }
         refused.addLast(event.name);
@@ -349,8 +367,8 @@ public final class NotificationEventQueue implements ObjectChangeObserver {
     }
 
     private void pause(String arn, String reason) {
-        paused.put(arn, gateway.clock().steadyNow().plus(PAUSE));
-        gateway.background().failed(sending(arn), reason);
+        paused.put(arn, ids.clock().steadyNow().plus(PAUSE));
+        background.failed(sending(arn), reason);
     }
 
     private static String sending(String arn) {
@@ -359,7 +377,7 @@ public final class NotificationEventQueue implements ObjectChangeObserver {
 
     /** Removes an event that was never delivered. */
     private CompletableFuture<Void> discard(QueuedEvent event, String reason) {
-        gateway.background().failed(keeping(event.event.topic()), reason);
+        background.failed(keeping(event.event.topic()), reason);
         return remove(event);
     }
 
@@ -368,7 +386,7 @@ public final class NotificationEventQueue implements ObjectChangeObserver {
     }
 
     private boolean mustWait(String arn, Instant latest) {
-        Instant now = gateway.clock().steadyNow();
+        Instant now = ids.clock().steadyNow();
         return now.isAfter(latest) || ClockGuard.isPending(paused.getOrDefault(arn, now), PAUSE, now);
     }
 
@@ -378,7 +396,7 @@ public final class NotificationEventQueue implements ObjectChangeObserver {
      */
     private CompletableFuture<Void> withTopic(
             String arn, String owner, BiFunction<@Nullable Topic, @Nullable User, CompletableFuture<Void>> step) {
-        CompletableFuture<@Nullable User> user = gateway.users().find(owner);
+        CompletableFuture<@Nullable User> user = metadata.users().find(owner);
         CompletableFuture<@Nullable Topic> topic = topics.find(Objects.requireNonNull(Arn.parse(arn)));
         CompletableFuture<Void> started = new CompletableFuture<>();
         CompletableFuture<Void> earlier = lastStarts.put(arn, started);
@@ -401,7 +419,7 @@ public final class NotificationEventQueue implements ObjectChangeObserver {
     }
 
     private boolean isExpired(StoredEvent event, Duration life) {
-        return Duration.between(event.time(), gateway.clock().earliestNow()).compareTo(life) > 0;
+        return Duration.between(event.time(), ids.clock().earliestNow()).compareTo(life) > 0;
     }
 
     private CompletableFuture<Void> remove(QueuedEvent event) {
@@ -412,12 +430,12 @@ public final class NotificationEventQueue implements ObjectChangeObserver {
     /** Sends the events of all buckets, also of deleted ones, that have been stored for a minute or more. */
     public CompletableFuture<Void> retry() {
         Map<String, Duration> spent = new HashMap<>();
-        CompletableFuture<Void> existing = gateway.buckets()
+        CompletableFuture<Void> existing = metadata.buckets()
                 .each(bucket -> bucket.document(NotificationRule.DOCUMENT) == null
                         ? CompletableFuture.completedFuture(null)
                         : retry(bucket, spent).thenCompose(x -> readFullTopics(bucket)));
         return existing.handle((x, error) -> true)
-                .thenCompose(x -> gateway.buckets().eachDeleted(bucket -> retryDeleted(bucket, spent)))
+                .thenCompose(x -> metadata.buckets().eachDeleted(bucket -> retryDeleted(bucket, spent)))
                 .thenCompose(x -> existing);
     }
 
@@ -434,8 +452,8 @@ public final class NotificationEventQueue implements ObjectChangeObserver {
      * for the lease, each gateway resends them, because that frees space.
      */
     private CompletableFuture<Void> retry(Bucket bucket, Map<String, Duration> spentByOwner) {
-        NamedDocumentStore settings = gateway.settings(bucket);
-        Instant now = gateway.clock().steadyNow();
+        NamedDocumentStore settings = storage.settings(bucket);
+        Instant now = ids.clock().steadyNow();
         String lease = now.plus(LEASE).toString();
         return settings.find(KIND, NEXT_RETRY)
                 .thenCompose(next -> next != null && ClockGuard.isPending(Instant.parse(next), LEASE.plus(PAUSE), now)
@@ -451,7 +469,7 @@ public final class NotificationEventQueue implements ObjectChangeObserver {
                                         KIND,
                                         NEXT_RETRY,
                                         lease,
-                                        gateway.clock().steadyNow().plus(PAUSE).toString()))
+                                        ids.clock().steadyNow().plus(PAUSE).toString()))
                                 .thenAccept(x -> {})
                         : CompletableFuture.completedFuture(null));
     }
@@ -459,28 +477,28 @@ public final class NotificationEventQueue implements ObjectChangeObserver {
     /** Runs a {@link RetryPass}, and returns the ARNs of the topics whose queue was full. */
     private CompletableFuture<List<String>> runPass(
             Bucket bucket, Duration longestLife, Map<String, Duration> spentByOwner) {
-        Instant now = gateway.clock().steadyNow();
+        Instant now = ids.clock().steadyNow();
         boolean hasTurn =
                 spentByOwner.getOrDefault(bucket.owner(), Duration.ZERO).compareTo(OWNER_TIME_SLICE) < 0;
         return new RetryPass(
-                        gateway.changeLog(bucket),
+                        storage.changeLog(bucket),
                         now,
                         hasTurn ? now.plus(BUCKET_TIME_SLICE) : Instant.MIN,
                         longestLife)
                 .run()
                 .whenComplete((x, error) -> spentByOwner.merge(
-                        bucket.owner(), Duration.between(now, gateway.clock().steadyNow()), Duration::plus));
+                        bucket.owner(), Duration.between(now, ids.clock().steadyNow()), Duration::plus));
     }
 
     /** Tells all gateways which queues of a bucket are full. */
     private CompletableFuture<Boolean> storeFullTopics(Bucket bucket, List<String> arns) {
         String task = "accept changes with events in bucket " + bucket.qualifiedName();
         if (arns.isEmpty()) {
-            gateway.background().succeeded(task);
+            background.succeeded(task);
         } else {
-            gateway.background().failed(task, maxStored + " or more events wait for " + String.join(", ", arns));
+            background.failed(task, maxStored + " or more events wait for " + String.join(", ", arns));
         }
-        NamedDocumentStore settings = gateway.settings(bucket);
+        NamedDocumentStore settings = storage.settings(bucket);
         String text = arns.isEmpty() ? null : String.join("\n", arns);
         return settings.find(KIND, FULL)
                 .thenCompose(stored -> Objects.equals(stored, text)
@@ -489,7 +507,7 @@ public final class NotificationEventQueue implements ObjectChangeObserver {
     }
 
     private CompletableFuture<Void> readFullTopics(Bucket bucket) {
-        return gateway.settings(bucket)
+        return storage.settings(bucket)
                 .find(KIND, FULL)
                 .thenAccept(text -> fullTopics.compute(
                         bucket.id(),

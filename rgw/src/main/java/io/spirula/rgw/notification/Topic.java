@@ -4,7 +4,7 @@ import io.spirula.common.http.message.UriEncoding;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.policy.Arn;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.MultisiteLink;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.TreeMap;
@@ -82,6 +82,6 @@ public record Topic(String region, String tenant, String name, String owner, Map
                 attributes.put(parameter.name().substring(1), parameter.value());
             }
         }
-        return new Topic(GatewayStorageLayer.REGION, arn.account(), arn.resource(), owner, attributes);
+        return new Topic(MultisiteLink.REGION, arn.account(), arn.resource(), owner, attributes);
     }
 }

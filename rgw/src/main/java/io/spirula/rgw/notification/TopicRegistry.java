@@ -6,7 +6,7 @@ import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketRegistry;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.MultisiteLink;
 import io.spirula.rgw.storage.NamedDocumentStore;
 import io.spirula.rgw.storage.User;
 import java.util.ArrayList;
@@ -28,13 +28,9 @@ public record TopicRegistry(NamedDocumentStore settings) {
     private static final int ATTEMPTS = 100;
     private static final int PAGE = 32;
 
-    public TopicRegistry(GatewayStorageLayer gateway) {
-        this(gateway.settings());
-    }
-
     /** Returns the ARN of a topic. */
     public Arn arn(String tenant, String name) {
-        return new Arn("aws", "sns", GatewayStorageLayer.REGION, tenant, name);
+        return new Arn("aws", "sns", MultisiteLink.REGION, tenant, name);
     }
 
     /** Returns a topic, or null if there is none. */

@@ -71,7 +71,7 @@ public final class ConditionContextBuilder {
         return ConditionContext.lazy(call.budget(), context -> {
             addOfRequest(context, call);
             context.add("aws:ViaAWSService", "true")
-                    .add("kms:ViaService", "s3." + call.gateway().region() + ".amazonaws.com")
+                    .add("kms:ViaService", "s3." + call.region() + ".amazonaws.com")
                     .add("kms:CallerAccount", call.caller().accountOrTenant());
             pairs.forEach((name, value) ->
                     context.add("kms:EncryptionContext:" + name, value).add("kms:EncryptionContextKeys", name));
@@ -86,8 +86,8 @@ public final class ConditionContextBuilder {
         context.add("aws:SourceIp", call.request().peer())
                 .add("aws:SecureTransport", Boolean.toString(call.request().secure()))
                 .add("s3:TlsVersion", call.request().tlsVersion())
-                .add("aws:CurrentTime", call.gateway().clock().now().toString())
-                .add("aws:EpochTime", Long.toString(call.gateway().clock().now().getEpochSecond()));
+                .add("aws:CurrentTime", call.clock().now().toString())
+                .add("aws:EpochTime", Long.toString(call.clock().now().getEpochSecond()));
         Headers headers = call.headers();
         if (headers.has(Request.UNLISTED_PROXY)) {
             context.refuse(
@@ -141,7 +141,7 @@ public final class ConditionContextBuilder {
         }
         Instant signed = call.sender().presignedAt();
         if (signed != null) {
-            Duration age = Duration.between(signed, call.gateway().clock().now());
+            Duration age = Duration.between(signed, call.clock().now());
             context.add("s3:signatureAge", Long.toString(age.toMillis()));
         }
     }
@@ -190,7 +190,7 @@ public final class ConditionContextBuilder {
             return;
         }
         try {
-            Instant now = call.gateway().clock().now();
+            Instant now = call.clock().now();
             Instant end =
                     until == null ? now : OffsetDateTime.parse(until.strip()).toInstant();
             if (hold != null && hold.after(now).isAfter(end)) { // Limits for retentions apply to event holds, too.

@@ -4,7 +4,8 @@ import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.policy.ObjectOwnership;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketRegistry;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.NamedDocumentStore;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -51,21 +52,19 @@ public enum DefaultOwnership {
     }
 
     /** Returns the operator's choice for the whole store, if there is one. */
-    public static CompletableFuture<Optional<DefaultOwnership>> chosen(GatewayStorageLayer gateway) {
-        return gateway.settings().find(GatewayStorageLayer.GLOBAL, DOCUMENT).thenApply(DefaultOwnership::named);
+    public static CompletableFuture<Optional<DefaultOwnership>> chosen(NamedDocumentStore settings) {
+        return settings.find(GatewayMetadata.GLOBAL, DOCUMENT).thenApply(DefaultOwnership::named);
     }
 
     /** Returns the value for new buckets: the operator's choice, or else {@link #BUCKET_OWNER}. */
-    public static CompletableFuture<DefaultOwnership> ofNewBuckets(GatewayStorageLayer gateway) {
-        return chosen(gateway).thenApply(choice -> choice.orElse(BUCKET_OWNER));
+    public static CompletableFuture<DefaultOwnership> ofNewBuckets(NamedDocumentStore settings) {
+        return chosen(settings).thenApply(choice -> choice.orElse(BUCKET_OWNER));
     }
 
     /** Stores this value for new buckets, and then in all existing ones. No object is rewritten. */
-    public CompletableFuture<Void> storeEverywhere(GatewayStorageLayer gateway) {
-        BucketRegistry buckets = gateway.buckets();
-        return gateway.settings()
-                .find(GatewayStorageLayer.GLOBAL, DOCUMENT)
-                .thenCompose(before -> gateway.settings().replace(GatewayStorageLayer.GLOBAL, DOCUMENT, before, text))
+    public CompletableFuture<Void> storeEverywhere(BucketRegistry buckets, NamedDocumentStore settings) {
+        return settings.find(GatewayMetadata.GLOBAL, DOCUMENT)
+                .thenCompose(before -> settings.replace(GatewayMetadata.GLOBAL, DOCUMENT, before, text))
                 .thenAccept(S3Error.OPERATION_ABORTED::throwUnless)
                 .thenCompose(x -> buckets.each(bucket -> of(bucket) == this
                         ? CompletableFuture.completedFuture(bucket)

@@ -6,6 +6,7 @@ import io.spirula.rgw.iam.CallerResolver;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.store.CachedTable;
 import java.util.Objects;
@@ -36,7 +37,7 @@ public final class RequestAuthorization {
     /**
      * Creates the authorization of a request that has no rights yet.
      *
-     * @param callerRevision the {@link GatewayStorageLayer#metadataRevision} from before the caller was loaded
+     * @param callerRevision the {@link GatewayMetadata#revision} from before the caller was loaded
      * @param audit null if there is no ops log
      */
     public RequestAuthorization(
@@ -115,7 +116,7 @@ public final class RequestAuthorization {
     /** Passes the caller with its present keys and policies to a step. Fails if its credentials have been revoked. */
     <T> CompletableFuture<T> withCurrentCaller(RequestContext call, Function<Caller, CompletableFuture<T>> step) {
         Caller known = reloaded == null ? call.caller() : reloaded;
-        long revision = call.gateway().metadataRevision();
+        long revision = call.metadata().revision();
         if (revision == callerRevision && revision != CachedTable.UNKNOWN_REVISION) {
             return step.apply(known);
         }
@@ -131,7 +132,7 @@ public final class RequestAuthorization {
         for (GrantedRight granted : call.granted()) {
             Bucket source = granted.call.found();
             if (source != null && !isSame(source, call.found())) {
-                return call.gateway().buckets().findAgain(source).thenCompose(now -> {
+                return call.metadata().buckets().findAgain(source).thenCompose(now -> {
                     judgeAgain(call, caller, now == null ? source : now, null);
                     return step.get();
                 });

@@ -1,6 +1,7 @@
 package io.spirula.rgw.operation;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Clock;
 import io.spirula.common.http.message.Headers;
 import io.spirula.common.http.message.Response;
 import io.spirula.common.stream.ByteSource;
@@ -10,6 +11,7 @@ import io.spirula.rgw.checksum.VerifyingByteSource;
 import io.spirula.rgw.iam.Caller;
 import io.spirula.rgw.iam.IamEntityRegistry;
 import io.spirula.rgw.iam.PrincipalBinder;
+import io.spirula.rgw.iam.SessionTokens;
 import io.spirula.rgw.message.BufferedBody;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Request;
@@ -23,13 +25,17 @@ import io.spirula.rgw.replication.ReplicationConfiguration;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketObjects;
 import io.spirula.rgw.storage.BucketRegistry;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
+import io.spirula.rgw.storage.MultisiteCallbacks;
 import io.spirula.rgw.storage.NamedDocumentStore;
 import io.spirula.rgw.storage.ObjectAttributeNames;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.User;
 import io.spirula.rgw.storage.UserRegistry;
 import io.spirula.rgw.storage.Versioning;
+import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.ThrottledTable;
 import io.spirula.rgw.store.WriteForwardingTable;
@@ -44,8 +50,11 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An authenticated S3 request with its bucket, its key and the services that an operation needs.
+ * An authenticated S3 request with its bucket and its key. It gives an operation views of the store that count against
+ * the caller's share and confirm the caller's rights. Anything else reaches an operation through its constructor.
  *
+ * @param metadata underlies {@link #buckets}, {@link #users} and {@link #settings}, which operations use instead
+ * @param storage underlies {@link #objects}, which operations use instead
  * @param sender the request with its decoded body
  * @param caller the sender with its rights
  * @param memory counts the request's document until the operation ends
@@ -57,7 +66,9 @@ import org.jspecify.annotations.Nullable;
  * @param granted the rights on which a change of this target depends; they are judged again before its commit
  */
 public record RequestContext(
-        GatewayStorageLayer gateway,
+        GatewayMetadata metadata,
+        ObjectStorage storage,
+        IdGenerator ids,
         RequestAuthorization authorization,
         AuthenticatedRequest sender,
         Caller caller,
@@ -94,6 +105,25 @@ public record RequestContext(
 
     public Bytes key() {
         return target.key();
+    }
+
+    public Clock clock() {
+        return ids.clock();
+    }
+
+    /** Returns the region that the gateway reports. */
+    public String region() {
+        return metadata.multisite().region();
+    }
+
+    /** Returns the zone group that holds a bucket's objects. */
+    public MultisiteCallbacks.BucketLocation location(Bucket bucket) {
+        return metadata.multisite().location(bucket);
+    }
+
+    /** Returns the pools of the storage classes. */
+    public StorageClassPlacement placement() {
+        return storage.pools().placement();
     }
 
     public Authorizer access() {
@@ -154,7 +184,7 @@ public record RequestContext(
     }
 
     private BucketObjects objects(Supplier<@Nullable ObjectVersion> edited) {
-        return gateway.objects(bucket(), NotificationEventResolver.of(this), user(), pace)
+        return storage.objects(bucket(), NotificationEventResolver.of(this), user(), pace)
                 .requiring(() -> authorization.withCurrentCaller(this, now -> confirmChange(now, edited.get())));
     }
 
@@ -162,7 +192,7 @@ public record RequestContext(
         return authorization.confirmSource(
                 this,
                 current,
-                () -> gateway.buckets().readAgain(bucket()).thenAccept(now -> {
+                () -> metadata.buckets().readAgain(bucket()).thenAccept(now -> {
                     authorization.confirm(this, current, now, edited);
                     requireSameSettings(now);
                 }));
@@ -184,22 +214,28 @@ public record RequestContext(
     }
 
     public BucketRegistry buckets() {
-        return gateway.buckets(pace);
+        return metadata.buckets(pace);
     }
 
     /** Returns the users. Each change of one passes {@link #confirmRights}. */
     public UserRegistry users() {
-        return new UserRegistry(guarded(gateway.users().table()));
+        return new UserRegistry(guarded(metadata.users().table()));
     }
 
     /** Returns the store of IAM entities and topics. Each change of one passes {@link #confirmRights}. */
     public NamedDocumentStore settings() {
-        return new NamedDocumentStore(guarded(gateway.settings().table()));
+        return new NamedDocumentStore(guarded(metadata.settings().table()));
+    }
+
+    /** Returns the sealer of the tokens of the sessions that this request starts. */
+    public SessionTokens sessionTokens() {
+        return new SessionTokens(metadata.keyRing(), ids);
     }
 
     /** Binds the names in a new ACL or policy to the users and roles that have them now. */
     public CompletableFuture<PrincipalBindings> bind(List<PrincipalName> names) {
-        return new PrincipalBinder(users(), IamEntityRegistry.roles(gateway).paced(pace))
+        return new PrincipalBinder(
+                        users(), IamEntityRegistry.roles(metadata.settings()).paced(pace))
                 .bind(names, caller().accountOrTenant());
     }
 
@@ -267,7 +303,7 @@ public record RequestContext(
 
     /** Fails with EntityTooLarge if {@code bytes} exceeds the maximum size of a single upload. */
     public void checkSize(long bytes) {
-        S3Error.ENTITY_TOO_LARGE.throwIf(bytes > gateway.maxPutBytes());
+        S3Error.ENTITY_TOO_LARGE.throwIf(bytes > storage.maxPutBytes());
     }
 
     /**
@@ -276,7 +312,7 @@ public record RequestContext(
      */
     public ByteSource limited(ByteSource data) {
         checkSize(sender.length());
-        return gateway.maxPutBytes() == GatewayStorageLayer.MAX_PUT_BYTES
+        return storage.maxPutBytes() == ObjectStorage.MAX_PUT_BYTES
                 ? data // The store enforces this limit itself.
                 : VerifyingByteSource.ofSize(data, this::checkSize, size -> {});
     }
@@ -298,7 +334,9 @@ public record RequestContext(
 
     RequestContext with(Caller current, @Nullable Bucket bucket, @Nullable ObjectVersion other) {
         return new RequestContext(
-                gateway,
+                metadata,
+                storage,
+                ids,
                 authorization,
                 sender,
                 current,
@@ -325,7 +363,20 @@ public record RequestContext(
     private RequestContext at(
             RequestTarget other, @Nullable Bucket bucket, List<RequestAuthorization.GrantedRight> rights) {
         return new RequestContext(
-                gateway, authorization, sender, caller, memory, keepAlive, budget, pace, other, bucket, null, rights);
+                metadata,
+                storage,
+                ids,
+                authorization,
+                sender,
+                caller,
+                memory,
+                keepAlive,
+                budget,
+                pace,
+                other,
+                bucket,
+                null,
+                rights);
     }
 
     /**

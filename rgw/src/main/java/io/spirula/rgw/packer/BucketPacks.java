@@ -5,7 +5,8 @@ import io.spirula.rgw.backtrace.BlobAddress;
 import io.spirula.rgw.pack.PackStore;
 import io.spirula.rgw.pack.PackTask;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.IdGenerator;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
@@ -15,21 +16,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** The packs, the index and the queue of one bucket. */
-record BucketPacks(GatewayStorageLayer gateway, String bucketId, PackSettings settings) {
+record BucketPacks(ObjectStorage storage, IdGenerator ids, String bucketId, PackSettings settings) {
     /** The number of commits in flight, which the driver joins into few writes. */
     static final int PARALLEL_COMMITS = 128;
 
     PackStore packs() {
-        return new PackStore(gateway.store());
+        return new PackStore(storage.store());
     }
 
     /** Returns the index without the upkeep of backtraces, which a move does for a whole pack at once. */
     Table index() {
-        return gateway.store().table(Bucket.tableOf(bucketId));
+        return storage.store().table(Bucket.tableOf(bucketId));
     }
 
     Instant now() {
-        return gateway.clock().steadyNow();
+        return ids.clock().steadyNow();
     }
 
     /** Returns whether a lease with this end is still running. */
@@ -39,12 +40,12 @@ record BucketPacks(GatewayStorageLayer gateway, String bucketId, PackSettings se
 
     /** Returns the placement target in which a version belongs. */
     String placeOf(ObjectVersion version) {
-        return gateway.placement().place(version.storageClass());
+        return storage.pools().placement().place(version.storageClass());
     }
 
     /** Throws {@link StoreException.Full} if a placement target is known to be full. */
     void requireSpace(String place) {
-        gateway.store().requireSpace(Bucket.tableOf(bucketId), place);
+        storage.store().requireSpace(Bucket.tableOf(bucketId), place);
     }
 
     boolean isFull(String place) {
@@ -57,8 +58,8 @@ record BucketPacks(GatewayStorageLayer gateway, String bucketId, PackSettings se
     }
 
     boolean isAnyPoolFull() {
-        return Stream.concat(Stream.of("STANDARD"), gateway.placement().pools().keySet().stream())
-                .map(gateway.placement()::place)
+        return Stream.concat(Stream.of("STANDARD"), storage.pools().placement().pools().keySet().stream())
+                .map(storage.pools().placement()::place)
                 .anyMatch(this::isFull);
     }
 

@@ -60,8 +60,9 @@ final class MoveCompletion {
 
     /** Completes a move that another gateway has begun, and queues the packs that it has emptied. */
     CompletableFuture<Void> takeOver(long generation) {
-        return bucket.gateway()
-                .isPoolOpen(GatewayPools.ofPlace(pack.place()))
+        return bucket.storage()
+                .pools()
+                .isOpen(GatewayPools.ofPlace(pack.place()))
                 .thenCompose(isOpen -> isOpen ? CompletableFuture.allOf() : divert(generation))
                 .thenCompose(unused -> IndexedVersion.ofEntries(bucket.index(), entries))
                 .thenCompose(this::run)
@@ -76,7 +77,7 @@ final class MoveCompletion {
      */
     CompletableFuture<Boolean> run(List<IndexedVersion> indexed) {
         PackStore packs = bucket.packs();
-        String name = bucket.gateway().uniqueName();
+        String name = bucket.ids().unique();
         return AsyncLoop.each(
                         IntStream.range(0, entries.size()).boxed().toList(),
                         BucketPacks.PARALLEL_COMMITS,
@@ -174,7 +175,7 @@ final class MoveCompletion {
 
     /** Records what a request has changed between the write of the pack and the commit. */
     private CompletableFuture<Void> recordChange(PackEntry entry, IndexedVersion indexed) {
-        BacktraceStore backtraces = bucket.gateway().backtraces().orElseThrow();
+        BacktraceStore backtraces = bucket.storage().backtraces().orElseThrow();
         ObjectVersion version = requireNonNull(indexed.version()).packed(entry.slot());
         hasChanges = true;
         return backtraces

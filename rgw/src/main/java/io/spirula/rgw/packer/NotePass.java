@@ -45,7 +45,7 @@ final class NotePass {
     }
 
     CompletableFuture<Void> run() {
-        GatewayStore store = bucket.gateway().store();
+        GatewayStore store = bucket.storage().store();
         String name = Bucket.tableOf(bucket.bucketId());
         return new IntactShardScan(store, name, evenIfNotDue ? bucket.index() : SparseScanTable.unlessFull(store, name))
                 .eachPage(TableSection.PACK_NOTE, PAGE, this::runPage)
@@ -72,7 +72,7 @@ final class NotePass {
     }
 
     private CompletableFuture<?> pack(List<PackNote.Unpacked> versions) {
-        PackIntake backlog = bucket.gateway().packIntake();
+        PackIntake backlog = bucket.storage().packAdmission().intake();
         packed = packed.thenCompose(unused -> new PackMover(bucket).pack(versions));
         return packed.exceptionally(error -> {
             for (PackNote.Unpacked version : versions) {

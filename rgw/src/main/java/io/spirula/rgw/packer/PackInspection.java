@@ -79,7 +79,7 @@ record PackInspection(BucketPacks bucket, PackState state, List<PackEntry> entri
                     Backtrace.VersionRecord changed =
                             state.changesOf(entry.number()).version();
                     return changed != null
-                            && !bucket.gateway()
+                            && !bucket.storage()
                                     .store()
                                     .isSamePool(
                                             address().place(),

@@ -3,7 +3,9 @@ package io.spirula.rgw.packer;
 import io.spirula.rgw.backtrace.BlobAddress;
 import io.spirula.rgw.pack.PackTask;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.BucketRegistry;
+import io.spirula.rgw.storage.IdGenerator;
+import io.spirula.rgw.storage.ObjectStorage;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -11,9 +13,9 @@ import java.util.function.Function;
  * The periodic work on packs: packs what stopped gateways have left in the indexes, completes their moves, and compacts
  * and merges packs. Does nothing on a store whose format has no packs.
  */
-public record PackMaintenance(GatewayStorageLayer gateway, PackSettings settings) {
-    public PackMaintenance(GatewayStorageLayer gateway) {
-        this(gateway, PackSettings.DEFAULT);
+public record PackMaintenance(BucketRegistry buckets, ObjectStorage storage, IdGenerator ids, PackSettings settings) {
+    public PackMaintenance(BucketRegistry buckets, ObjectStorage storage, IdGenerator ids) {
+        this(buckets, storage, ids, PackSettings.DEFAULT);
     }
 
     /** Does the due work of all buckets. If that fails for some of them, the others are served nevertheless. */
@@ -40,7 +42,7 @@ public record PackMaintenance(GatewayStorageLayer gateway, PackSettings settings
      * the pool is full, or if it has versions that are damaged or doubtful.
      */
     public CompletableFuture<Void> relocate(String bucketId, BlobAddress pack) {
-        BucketPacks bucket = new BucketPacks(gateway, bucketId, settings);
+        BucketPacks bucket = new BucketPacks(storage, ids, bucketId, settings);
         PackTask task = new PackTask(pack, PackTask.Kind.CHANGED, bucket.now().plus(settings.lease()));
         return bucket.queue(task)
                 .thenCompose(queued -> PackInspection.of(bucket, pack))
@@ -57,12 +59,12 @@ public record PackMaintenance(GatewayStorageLayer gateway, PackSettings settings
      * Moves the readable versions of a bucket out of packs that are too damaged for a compaction. Returns their number.
      */
     public CompletableFuture<Long> rescue(Bucket bucket) {
-        return new PackRescue(new BucketPacks(gateway, bucket.id(), settings)).run();
+        return new PackRescue(new BucketPacks(storage, ids, bucket.id(), settings)).run();
     }
 
     private CompletableFuture<Void> eachBucket(Function<BucketPacks, CompletableFuture<Void>> work) {
-        return gateway.store().keepsPacks()
-                ? gateway.buckets().each(bucket -> work.apply(new BucketPacks(gateway, bucket.id(), settings)))
+        return storage.store().keepsPacks()
+                ? buckets.each(bucket -> work.apply(new BucketPacks(storage, ids, bucket.id(), settings)))
                 : CompletableFuture.allOf();
     }
 

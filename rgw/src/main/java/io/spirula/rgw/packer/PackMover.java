@@ -147,7 +147,7 @@ record PackMover(BucketPacks bucket) {
     private CompletableFuture<?> write(String place, List<RecordedLoad> loads) {
         bucket.requireSpace(place);
         BlobAddress pack = new BlobAddress(
-                place, PackSlot.newPackId(bucket.bucketId(), bucket.gateway().uniqueName()));
+                place, PackSlot.newPackId(bucket.bucketId(), bucket.ids().unique()));
         List<PackEntry> entries = new ArrayList<>();
         for (RecordedLoad next : loads) {
             IndexedVersion indexed = next.load.indexed;

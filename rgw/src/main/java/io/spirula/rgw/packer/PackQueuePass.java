@@ -156,7 +156,7 @@ final class PackQueuePass {
 
     private CompletableFuture<Void> mergeUnlessAlone(PackInspection pack) {
         if (Stream.concat(sparse.stream(), small.stream())
-                        .filter(other -> bucket.gateway()
+                        .filter(other -> bucket.storage()
                                 .store()
                                 .isSamePool(
                                         other.address().place(), pack.address().place()))

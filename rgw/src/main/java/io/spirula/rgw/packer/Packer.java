@@ -7,9 +7,11 @@ import io.spirula.common.env.Reactor;
 import io.spirula.rgw.pack.PackIntake;
 import io.spirula.rgw.pack.PackNote;
 import io.spirula.rgw.storage.BucketRegistry;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.IdGenerator;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -36,7 +38,9 @@ public final class Packer implements PackIntake, AutoCloseable {
 
     private record WaitingUpload(String storageClass, long sinceNanos, CompletableFuture<Boolean> admitted) {}
 
-    private final GatewayStorageLayer gateway;
+    private final ObjectStorage storage;
+    private final IdGenerator ids;
+    private final BackgroundTasks background;
     private final Reactor reactor;
     private final PackSettings settings;
 
@@ -49,16 +53,28 @@ public final class Packer implements PackIntake, AutoCloseable {
     private boolean isTicking;
     private boolean isClosed;
 
-    private Packer(GatewayStorageLayer gateway, Reactor reactor, PackSettings settings) {
-        this.gateway = gateway;
+    private Packer(
+            ObjectStorage storage,
+            IdGenerator ids,
+            BackgroundTasks background,
+            Reactor reactor,
+            PackSettings settings) {
+        this.storage = storage;
+        this.ids = ids;
+        this.background = background;
         this.reactor = reactor;
         this.settings = settings;
     }
 
     /** Packs a gateway's new small versions from now on. */
-    public static Packer start(GatewayStorageLayer gateway, Reactor reactor, PackSettings settings) {
-        Packer packer = new Packer(gateway, reactor, settings);
-        gateway.packThrough(packer);
+    public static Packer start(
+            ObjectStorage storage,
+            IdGenerator ids,
+            BackgroundTasks background,
+            Reactor reactor,
+            PackSettings settings) {
+        Packer packer = new Packer(storage, ids, background, reactor, settings);
+        storage.packAdmission().packThrough(packer);
         return packer;
     }
 
@@ -81,11 +97,11 @@ public final class Packer implements PackIntake, AutoCloseable {
     }
 
     private String placeOf(String storageClass) {
-        String place = gateway.placement().place(storageClass);
+        String place = storage.pools().placement().place(storageClass);
         return backlogs.containsKey(place)
                 ? place
                 : backlogs.keySet().stream()
-                        .filter(known -> gateway.store().isSamePool(known, place))
+                        .filter(known -> storage.store().isSamePool(known, place))
                         .findFirst()
                         .orElse(place);
     }
@@ -119,8 +135,8 @@ public final class Packer implements PackIntake, AutoCloseable {
     /** Starts the batches that are ready, and answers the uploads that have room or have waited too long. */
     private void advance() {
         takeBatches()
-                .forEach((batch, backlog) -> gateway.background()
-                        .start(TASK, () -> pack(backlog, batch), () -> reactor.execute(this::advance)));
+                .forEach((batch, backlog) ->
+                        background.start(TASK, () -> pack(backlog, batch), () -> reactor.execute(this::advance)));
         for (WaitingUpload upload : List.copyOf(waiting)) {
             boolean hasRoom = hasRoom(upload.storageClass);
             if (hasRoom || reactor.clock().nanoTime() - upload.sinceNanos > LONGEST_WAIT.toNanos()) {
@@ -142,7 +158,7 @@ public final class Packer implements PackIntake, AutoCloseable {
     }
 
     private CompletableFuture<Boolean> pack(PoolBacklog backlog, PoolBacklog.Batch batch) {
-        return new PackMover(new BucketPacks(gateway, batch.bucketId, settings))
+        return new PackMover(new BucketPacks(storage, ids, batch.bucketId, settings))
                 .pack(batch.versions)
                 .thenApply(unused -> true)
                 .exceptionally(BucketRegistry.ifRemoved(false))

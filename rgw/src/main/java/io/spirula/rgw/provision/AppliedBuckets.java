@@ -2,24 +2,23 @@ package io.spirula.rgw.provision;
 
 import io.spirula.common.aws.Hmac;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.NamedDocumentStore;
 import java.util.HexFormat;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /** Stores for each bucket a digest of the declaration that was applied last. Release 0.1 ignores these documents. */
-record AppliedBuckets(GatewayStorageLayer gateway) {
+record AppliedBuckets(NamedDocumentStore settings) {
     private static final String KIND = "provisioned-bucket";
 
     CompletableFuture<Boolean> contains(DeclaredBucket bucket) {
-        return gateway.settings().find(KIND, bucket.name()).thenApply(digest(bucket)::equals);
+        return settings.find(KIND, bucket.name()).thenApply(digest(bucket)::equals);
     }
 
     /** Returns whether the subject is a bucket that any file has declared. */
     CompletableFuture<Boolean> containsAny(String subject) {
         return subject.startsWith(DeclaredBucket.SUBJECT)
-                ? gateway.settings()
-                        .find(KIND, subject.substring(DeclaredBucket.SUBJECT.length()))
+                ? settings.find(KIND, subject.substring(DeclaredBucket.SUBJECT.length()))
                         .thenApply(Objects::nonNull)
                 : CompletableFuture.completedFuture(false);
     }
@@ -27,13 +26,10 @@ record AppliedBuckets(GatewayStorageLayer gateway) {
     /** Records a declaration. If another gateway records one at the same time, either of them stays. */
     CompletableFuture<Void> add(DeclaredBucket bucket) {
         String digest = digest(bucket);
-        return gateway.settings()
-                .find(KIND, bucket.name())
+        return settings.find(KIND, bucket.name())
                 .thenCompose(stored -> bucket.onlyIfMissing() || digest.equals(stored)
                         ? CompletableFuture.allOf()
-                        : gateway.settings()
-                                .replace(KIND, bucket.name(), stored, digest)
-                                .thenAccept(held -> {}));
+                        : settings.replace(KIND, bucket.name(), stored, digest).thenAccept(held -> {}));
     }
 
     private static String digest(DeclaredBucket bucket) {

@@ -11,7 +11,6 @@ import io.spirula.rgw.policy.PrincipalBindings;
 import io.spirula.rgw.policy.PrincipalName;
 import io.spirula.rgw.s3.access.BucketPolicy;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -57,8 +56,9 @@ record BucketAccess(@Nullable String policy, @Nullable AnonymousAccess anonymous
                 .filter(name -> policy != null && (!isSame || isDeclared(name, context)))
                 .toList();
         PrincipalBindings old = PrincipalBindings.ofStored(bucket.document(Authorizer.POLICY_BINDINGS));
-        GatewayStorageLayer gateway = context.gateway();
-        return new PrincipalBinder(gateway.users(), IamEntityRegistry.roles(gateway))
+        return new PrincipalBinder(
+                        context.metadata().users(),
+                        IamEntityRegistry.roles(context.metadata().settings()))
                 .bind(rebound, bucket.tenant())
                 .thenApply(bindings -> {
                     if (isSame && rebound.stream().noneMatch(name -> isStale(old.only(name), bindings.only(name)))) {

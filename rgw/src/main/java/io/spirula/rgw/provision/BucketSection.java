@@ -121,7 +121,7 @@ final class BucketSection {
             rule.addFirst(wanted);
             XmlElement complete = document.apply(rule);
             report.change("set the default encryption to " + node.toJson());
-            BucketEncryption.requireUsable(context.gateway(), complete);
+            BucketEncryption.requireUsable(context.keys(), complete);
             return CompletableFuture.completedFuture(bucket.withDocument(encryption.name(), encryption.text(complete)));
         });
     }

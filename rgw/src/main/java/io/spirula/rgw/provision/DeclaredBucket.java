@@ -7,7 +7,6 @@ import io.spirula.rgw.operation.DefaultOwnership;
 import io.spirula.rgw.s3.bucket.CreateBucket;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketRegistry;
-import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.User;
 import io.spirula.rgw.storage.Versioning;
 import java.time.Instant;
@@ -59,7 +58,7 @@ record DeclaredBucket(
 
     @Override
     public CompletableFuture<Commit> plan(PlanContext context, PlanReport report, Withdrawal withdrawal) {
-        BucketRegistry buckets = context.gateway().buckets();
+        BucketRegistry buckets = context.metadata().buckets();
         return buckets.find("", name).thenCompose(stored -> {
             if (stored == null) {
                 report.change("create for the user " + owner);
@@ -88,18 +87,21 @@ record DeclaredBucket(
     }
 
     private CompletableFuture<Bucket> draft(PlanContext context) {
-        GatewayStorageLayer gateway = context.gateway();
         Bucket empty = new Bucket("", name, "", owner, Instant.EPOCH, Versioning.OFF, false, Bytes.EMPTY, Map.of());
         boolean isExpected = context.users().contains(owner) || context.root() != null && owner.equals(User.FIRST);
-        return gateway.users().find(owner).thenCombine(DefaultOwnership.ofNewBuckets(gateway), (user, ownership) -> {
-            if (user == null ? !isExpected : !user.tenant().isEmpty()) {
-                throw origin.mistake(
-                        "the bucket " + name + " needs an owner, and the default tenant has no user " + owner);
-            }
-            // A declared policy is written for Amazon S3, and may rely on ACLs.
-            AccessRules rules = declaresPolicy() ? AccessRules.S3 : AccessRules.of(user);
-            return ownership.storedIn(gateway.replication().locate(rules.storedIn(empty), ""));
-        });
+        return context.metadata()
+                .users()
+                .find(owner)
+                .thenCombine(DefaultOwnership.ofNewBuckets(context.metadata().settings()), (user, ownership) -> {
+                    if (user == null ? !isExpected : !user.tenant().isEmpty()) {
+                        throw origin.mistake(
+                                "the bucket " + name + " needs an owner, and the default tenant has no user " + owner);
+                    }
+                    // A declared policy is written for Amazon S3, and may rely on ACLs.
+                    AccessRules rules = declaresPolicy() ? AccessRules.S3 : AccessRules.of(user);
+                    return ownership.storedIn(
+                            context.metadata().multisite().callbacks().locate(rules.storedIn(empty), ""));
+                });
     }
 
     private boolean declaresPolicy() {

@@ -50,14 +50,15 @@ public record DeclaredPolicy(Origin origin, String name, String document, boolea
 
     @Override
     public CompletableFuture<Commit> plan(PlanContext context, PlanReport report) {
-        IamEntityRegistry<CustomerPolicy> registry = IamEntityRegistry.policies(context.gateway());
-        long nowMs = context.gateway().clock().now().toEpochMilli();
+        IamEntityRegistry<CustomerPolicy> registry =
+                IamEntityRegistry.policies(context.metadata().settings());
+        long nowMs = context.ids().clock().now().toEpochMilli();
         context.requireSupported(PolicyDocument.ofIdentity(document, ""), report);
         return registry.findByKey(CustomerPolicy.key("", name)).thenApply(stored -> {
             if (stored == null) {
                 report.change("create");
                 return () -> registry.add(new CustomerPolicy(
-                                context.gateway().uniqueName(),
+                                context.ids().unique(),
                                 "",
                                 "/",
                                 name,

@@ -3,7 +3,6 @@ package io.spirula.rgw.provision;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.iam.IdentityPolicies;
 import io.spirula.rgw.iam.SessionEpochs;
-import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.User;
 import io.spirula.rgw.storage.UserRegistry;
 import io.spirula.rgw.storage.UserSettingNames;
@@ -82,8 +81,7 @@ public record DeclaredUser(Origin origin, String id, List<Key> keys, List<Attach
 
     @Override
     public CompletableFuture<Commit> plan(PlanContext context, PlanReport report, Withdrawal withdrawal) {
-        GatewayStorageLayer gateway = context.gateway();
-        return gateway.users().find(id).thenCompose(stored -> {
+        return context.metadata().users().find(id).thenCompose(stored -> {
             if (stored == null) {
                 report.change("create");
             } else if (stored.isAccount() || stored.account() != null) {
@@ -93,7 +91,8 @@ public record DeclaredUser(Origin origin, String id, List<Key> keys, List<Attach
                     ? withdrawal.from(stored, report)
                     : context.defaults()
                             .newUser(id, id)
-                            .withSetting(UserSettingNames.INCARNATION, gateway.uniqueName());
+                            .withSetting(
+                                    UserSettingNames.INCARNATION, context.ids().unique());
             User edited = withKeys(withSettings(before, report), report);
             noteOtherCapabilities(before, report);
             if (before.suspended()
@@ -102,9 +101,9 @@ public record DeclaredUser(Origin origin, String id, List<Key> keys, List<Attach
                 report.note("stays suspended");
             }
             return requireFreeNames(context, edited)
-                    .thenApply(unused -> new SessionEpochs(gateway).afterEdit(before, edited))
+                    .thenApply(unused -> new SessionEpochs(context.ids()).afterEdit(before, edited))
                     .thenCompose(after -> withPolicies(context, after, report))
-                    .thenApply(complete -> () -> gateway.users().replace(stored, complete));
+                    .thenApply(complete -> () -> context.metadata().users().replace(stored, complete));
         });
     }
 
@@ -155,7 +154,7 @@ public record DeclaredUser(Origin origin, String id, List<Key> keys, List<Attach
     }
 
     private CompletableFuture<Void> requireFreeNames(PlanContext context, User user) {
-        UserRegistry registry = context.gateway().users();
+        UserRegistry registry = context.metadata().users();
         User root = context.root();
         return AsyncLoop.each(keys, declared -> {
                     String name = declared.key.accessKey();

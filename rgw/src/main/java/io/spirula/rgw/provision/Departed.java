@@ -23,7 +23,7 @@ record Departed(Origin origin, String subject) implements Grantee {
     @Override
     public CompletableFuture<Commit> plan(PlanContext context, PlanReport report, Withdrawal withdrawal) {
         if (subject.startsWith(DeclaredUser.SUBJECT)) {
-            UserRegistry users = context.gateway().users();
+            UserRegistry users = context.metadata().users();
             return users.find(subject.substring(DeclaredUser.SUBJECT.length())).thenApply(stored -> {
                 if (stored == null) {
                     return NOTHING;
@@ -33,7 +33,7 @@ record Departed(Origin origin, String subject) implements Grantee {
                 return () -> users.replace(stored, after);
             });
         }
-        BucketRegistry buckets = context.gateway().buckets();
+        BucketRegistry buckets = context.metadata().buckets();
         return buckets.find("", subject.substring(DeclaredBucket.SUBJECT.length()))
                 .thenCompose(stored -> stored == null
                         ? CompletableFuture.completedFuture(NOTHING)

@@ -5,7 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.AttemptOutcome;
 import io.spirula.rgw.iam.IamJson;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.store.StoreException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param file the file that is being applied
  */
-record GrantLedger(GatewayStorageLayer gateway, FileIdentity file) {
+record GrantLedger(GatewayMetadata metadata, FileIdentity file) {
     private static final String KIND = "provisioned-grants";
     private static final int PAGE = 100;
 
@@ -45,7 +45,7 @@ record GrantLedger(GatewayStorageLayer gateway, FileIdentity file) {
 
     /** Returns the entry of the present user or bucket, which is empty if no file has declared it. */
     CompletableFuture<Entry> find(String subject) {
-        return gateway.settings().find(KIND, subject).thenCompose(stored -> current(subject, stored));
+        return metadata.settings().find(KIND, subject).thenCompose(stored -> current(subject, stored));
     }
 
     private CompletableFuture<Entry> current(String subject, @Nullable String stored) {
@@ -55,7 +55,9 @@ record GrantLedger(GatewayStorageLayer gateway, FileIdentity file) {
                 return completedFuture(new Entry(entry.file, incarnation, entry.grants));
             }
             // Release 0.2 has kept no ledger, but the statement for anonymous access can be told by its ID.
-            return (entry == null ? new AppliedBuckets(gateway).containsAny(subject) : completedFuture(false))
+            return (entry == null
+                            ? new AppliedBuckets(metadata.settings()).containsAny(subject)
+                            : completedFuture(false))
                     .thenApply(isOlder ->
                             new Entry(file.path(), incarnation, isOlder ? Set.of(Grant.ANONYMOUS_ACCESS) : Set.of()));
         });
@@ -63,10 +65,10 @@ record GrantLedger(GatewayStorageLayer gateway, FileIdentity file) {
 
     private CompletableFuture<String> incarnation(String subject) {
         return subject.startsWith(DeclaredUser.SUBJECT)
-                ? gateway.users()
+                ? metadata.users()
                         .find(subject.substring(DeclaredUser.SUBJECT.length()))
                         .thenApply(user -> user == null ? "" : user.incarnation())
-                : gateway.buckets()
+                : metadata.buckets()
                         .find("", subject.substring(DeclaredBucket.SUBJECT.length()))
                         .thenApply(bucket -> bucket == null ? "" : bucket.id());
     }
@@ -74,7 +76,7 @@ record GrantLedger(GatewayStorageLayer gateway, FileIdentity file) {
     /** Returns what earlier versions of the file have declared, except for these subjects. */
     CompletableFuture<List<Departed>> departed(Set<String> declared) {
         List<Map.Entry<String, String>> files = new ArrayList<>();
-        return gateway.settings()
+        return metadata.settings()
                 .eachPage(KIND, "", PAGE, page -> {
                     page.forEach((subject, stored) -> files.add(Map.entry(subject, parse(stored).file)));
                     return completedFuture(true);
@@ -125,13 +127,13 @@ record GrantLedger(GatewayStorageLayer gateway, FileIdentity file) {
             if (attempt == Provisioner.ATTEMPTS_MAX) {
                 throw new StoreException("others keep provisioning the " + subject);
             }
-            return gateway.settings()
+            return metadata.settings()
                     .find(KIND, subject)
                     .thenCompose(stored -> current(subject, stored).thenCompose(before -> {
                         Entry after = edit.apply(before);
                         CompletableFuture<Boolean> held = Objects.equals(after, stored == null ? null : parse(stored))
                                 ? completedFuture(true)
-                                : gateway.settings()
+                                : metadata.settings()
                                         .replace(KIND, subject, stored, after == null ? null : IamJson.text(after));
                         return held.thenApply(isDone -> AttemptOutcome.doneIf(isDone, before));
                     }));

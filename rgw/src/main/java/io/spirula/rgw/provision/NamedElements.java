@@ -105,7 +105,7 @@ record NamedElements(Kind kind, SequencedMap<String, XmlElement> elements) imple
         XmlElement document = kind.document(merged);
         if (kind == Kind.LIFECYCLE) {
             BucketLifecycle.checkStorageClasses(
-                    context.gateway(), LifecycleConfiguration.of(document, TransitionMinimumSize.NONE));
+                    context.pools().placement(), LifecycleConfiguration.of(document, TransitionMinimumSize.NONE));
         }
         BucketXmlConfiguration configuration = kind.configuration();
         return CompletableFuture.completedFuture(

@@ -7,7 +7,10 @@ import io.spirula.rgw.iam.ManagedPolicy;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.policy.PolicyDocument;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.EncryptionKeys;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
+import io.spirula.rgw.storage.StoragePools;
 import io.spirula.rgw.storage.User;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +26,10 @@ import org.jspecify.annotations.Nullable;
  * @param root the first user, if the gateway creates or changes it between the plan and the commits
  */
 public record PlanContext(
-        GatewayStorageLayer gateway,
+        GatewayMetadata metadata,
+        StoragePools pools,
+        EncryptionKeys keys,
+        IdGenerator ids,
         UserAdmin.UserDefaults defaults,
         Set<String> users,
         Set<String> policies,
@@ -33,7 +39,7 @@ public record PlanContext(
      * no policy has the name.
      */
     public CompletableFuture<String> policyArn(String name) {
-        return IamEntityRegistry.policies(gateway)
+        return IamEntityRegistry.policies(metadata.settings())
                 .findByKey(CustomerPolicy.key("", name))
                 .thenApply(stored -> {
                     if (stored != null && stored.name().equals(name)) {

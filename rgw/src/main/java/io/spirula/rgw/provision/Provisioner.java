@@ -7,7 +7,10 @@ import io.spirula.common.stream.AttemptOutcome;
 import io.spirula.rgw.admin.UserAdmin;
 import io.spirula.rgw.iam.CustomerPolicy;
 import io.spirula.rgw.iam.IamEntityRegistry;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.EncryptionKeys;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
+import io.spirula.rgw.storage.StoragePools;
 import io.spirula.rgw.storage.User;
 import io.spirula.rgw.store.StoreException;
 import java.util.ArrayList;
@@ -43,7 +46,10 @@ public final class Provisioner {
      * @param root the first user, if the caller stores it between {@link #plan} and {@link #commit}; else null
      */
     public Provisioner(
-            GatewayStorageLayer gateway,
+            GatewayMetadata metadata,
+            StoragePools pools,
+            EncryptionKeys keys,
+            IdGenerator ids,
             UserAdmin.UserDefaults defaults,
             List<? extends Declared> declarations,
             @Nullable FileIdentity file,
@@ -51,12 +57,15 @@ public final class Provisioner {
         requireUniqueNames(declarations);
         this.declarations = List.copyOf(declarations);
         this.context = new PlanContext(
-                gateway,
+                metadata,
+                pools,
+                keys,
+                ids,
                 defaults,
                 all(DeclaredUser.class).map(DeclaredUser::id).collect(Collectors.toSet()),
                 all(DeclaredPolicy.class).map(DeclaredPolicy::name).collect(Collectors.toSet()),
                 root);
-        this.ledger = file == null ? null : new GrantLedger(gateway, file);
+        this.ledger = file == null ? null : new GrantLedger(metadata, file);
         this.subjects = declarations.stream()
                 .filter(each -> grantee(each) != null)
                 .map(Declared::subject)
@@ -143,7 +152,7 @@ public final class Provisioner {
     private CompletableFuture<Void> requireRoomForPolicies() {
         return context.policies().isEmpty()
                 ? CompletableFuture.allOf()
-                : IamEntityRegistry.policies(context.gateway())
+                : IamEntityRegistry.policies(context.metadata().settings())
                         .list("", CustomerPolicy::name)
                         .thenAccept(stored -> {
                             Set<String> names = new HashSet<>(stored);
@@ -171,7 +180,7 @@ public final class Provisioner {
                 steps,
                 declared -> commit(declared, applied)
                         .thenCompose(unused -> declared instanceof DeclaredBucket bucket
-                                ? new AppliedBuckets(context.gateway()).add(bucket)
+                                ? new AppliedBuckets(context.metadata().settings()).add(bucket)
                                 : CompletableFuture.allOf())));
     }
 
@@ -213,7 +222,7 @@ public final class Provisioner {
         List<Declared> kept = new ArrayList<>(declarations);
         return AsyncLoop.each(
                         all(DeclaredBucket.class).toList(),
-                        bucket -> new AppliedBuckets(context.gateway())
+                        bucket -> new AppliedBuckets(context.metadata().settings())
                                 .contains(bucket)
                                 .thenCompose(known ->
                                         known ? plan(bucket).thenAccept(unused -> {}) : CompletableFuture.allOf())

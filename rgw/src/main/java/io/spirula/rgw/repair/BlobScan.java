@@ -14,8 +14,9 @@ import io.spirula.rgw.pack.PackEntry;
 import io.spirula.rgw.pack.PackSlot;
 import io.spirula.rgw.packer.PackSettings;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.StoragePools;
 import io.spirula.rgw.store.CellAddress;
+import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreRepair;
@@ -73,7 +74,8 @@ final class BlobScan {
         }
     }
 
-    private final GatewayStorageLayer gateway;
+    private final GatewayStore store;
+    private final StoragePools pools;
     private final BacktraceStore backtraces;
     private final Bucket bucket;
     private final List<RangeRebuild> ranges;
@@ -81,17 +83,19 @@ final class BlobScan {
     private final Table scratch;
 
     BlobScan(
-            GatewayStorageLayer gateway,
+            GatewayStore store,
+            StoragePools pools,
             BacktraceStore backtraces,
             Bucket bucket,
             List<RangeRebuild> ranges,
             RepairProgress progress) {
-        this.gateway = gateway;
+        this.store = store;
+        this.pools = pools;
         this.backtraces = backtraces;
         this.bucket = bucket;
         this.ranges = ranges;
         this.progress = progress;
-        scratch = gateway.store().table(bucket.rebuildTable());
+        scratch = store.table(bucket.rebuildTable());
     }
 
     /** Returns the column of the note that a version claims a blob. Such a note has an empty value. */
@@ -129,10 +133,9 @@ final class BlobScan {
                         return CompletableFuture.completedFuture(earlier);
                     }
                     Position first =
-                            new Position(lossIds, backtraces.driver().places(gateway.placement()), Bytes.EMPTY, 0);
-                    return gateway.store()
-                            .dropTable(bucket.rebuildTable())
-                            .thenCompose(x -> gateway.store().createTable(bucket.rebuildTable()))
+                            new Position(lossIds, backtraces.driver().places(pools.placement()), Bytes.EMPTY, 0);
+                    return store.dropTable(bucket.rebuildTable())
+                            .thenCompose(x -> store.createTable(bucket.rebuildTable()))
                             .thenCompose(x -> save(null, first));
                 });
     }
@@ -171,7 +174,7 @@ final class BlobScan {
     }
 
     private CompletableFuture<Void> notePack(BlobAddress address) {
-        return ScannedPack.read(gateway.store(), bucket, address, progress).thenCompose(found -> {
+        return ScannedPack.read(store, bucket, address, progress).thenCompose(found -> {
             ScannedPack pack = found.orElse(null);
             if (pack == null) {
                 return CompletableFuture.allOf();
@@ -196,8 +199,7 @@ final class BlobScan {
         return isLost(key)
                 ? scratch.commit(new RowCompareAndSet(key)
                         .put(new CellAddress(NOTES, Bytes.of(BLOB + address.id())), BlobAddress.CODEC.toBytes(address)))
-                : gateway.store()
-                        .table(bucket.table())
+                : store.table(bucket.table())
                         .commit(ScannedPack.reminder(key, address).evenIfSealed());
     }
 

@@ -10,8 +10,10 @@ import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketIndexEntry;
 import io.spirula.rgw.storage.BucketRegistry;
 import io.spirula.rgw.storage.GarbageEntry;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.IdGenerator;
+import io.spirula.rgw.storage.MultisiteLink;
 import io.spirula.rgw.storage.ObjectAttributeNames;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.StorageUsage;
 import io.spirula.rgw.store.CellAddress;
@@ -33,7 +35,8 @@ import java.util.function.Supplier;
  * Checks and repairs the index of one bucket while gateways serve. Each step can be repeated after an interruption. On
  * a store without backtraces, such as that of a standalone gateway, no step finds or changes anything.
  */
-public record BucketIndexRepair(GatewayStorageLayer gateway, Bucket bucket, RepairProgress progress) {
+public record BucketIndexRepair(
+        MultisiteLink multisite, ObjectStorage storage, IdGenerator ids, Bucket bucket, RepairProgress progress) {
     private static final int PAGE = 100;
     private static final int PARALLEL = 16;
 
@@ -53,7 +56,7 @@ public record BucketIndexRepair(GatewayStorageLayer gateway, Bucket bucket, Repa
     }
 
     private <T> CompletableFuture<T> ifSupported(T otherwise, Function<BacktraceStore, CompletableFuture<T>> step) {
-        return gateway.backtraces().map(step).orElseGet(() -> CompletableFuture.completedFuture(otherwise));
+        return storage.backtraces().map(step).orElseGet(() -> CompletableFuture.completedFuture(otherwise));
     }
 
     /** Reads the whole index, and returns the ranges of keys that are damaged. */
@@ -79,7 +82,7 @@ public record BucketIndexRepair(GatewayStorageLayer gateway, Bucket bucket, Repa
                         .thenCompose(ranges -> ranges.isEmpty()
                                 ? CompletableFuture.completedFuture(RebuildResult.NONE)
                                 : rebuild(store, ranges))
-                        .thenCompose(result -> gateway.store()
+                        .thenCompose(result -> storage.store()
                                 .dropTable(bucket.rebuildTable())
                                 .thenCompose(x -> store.driver()
                                         .giveUpSegments(
@@ -100,7 +103,7 @@ public record BucketIndexRepair(GatewayStorageLayer gateway, Bucket bucket, Repa
                                         StorageUsage.COUNTERS,
                                         StorageUsage.amountsOfEntries(),
                                         this::shardCounted)
-                                .thenCompose(x -> gateway.settings(bucket).replace(INDEX, ENTRIES_LOST, "yes", null)))
+                                .thenCompose(x -> storage.settings(bucket).replace(INDEX, ENTRIES_LOST, "yes", null)))
                 .thenAccept(x -> {});
     }
 
@@ -132,12 +135,12 @@ public record BucketIndexRepair(GatewayStorageLayer gateway, Bucket bucket, Repa
 
     /** Tells all gateways that the index has lost entries, until the next {@link #recount}. */
     CompletableFuture<Boolean> reportLostEntries() {
-        return gateway.settings(bucket).replace(INDEX, ENTRIES_LOST, null, "yes");
+        return storage.settings(bucket).replace(INDEX, ENTRIES_LOST, null, "yes");
     }
 
     /** Returns whether a gateway has reported lost entries. Takes one read. */
     public CompletableFuture<Boolean> hasReportOfLostEntries() {
-        return gateway.settings(bucket).find(INDEX, ENTRIES_LOST).thenApply(Objects::nonNull);
+        return storage.settings(bucket).find(INDEX, ENTRIES_LOST).thenApply(Objects::nonNull);
     }
 
     /**
@@ -145,20 +148,21 @@ public record BucketIndexRepair(GatewayStorageLayer gateway, Bucket bucket, Repa
      * were deleted. The bucket's counters are wrong afterwards, until {@link #recount} has run.
      */
     public CompletableFuture<Void> compareWithBacktraces() {
-        return gateway.backtraces()
-                .map(store -> new LostEntrySearch(gateway, store, bucket, progress).run())
+        return storage.backtraces()
+                .map(store -> new LostEntrySearch(storage.store(), storage.pools(), ids, store, bucket, progress).run())
                 .orElseGet(CompletableFuture::allOf);
     }
 
     private CompletableFuture<RebuildResult> rebuild(BacktraceStore store, List<RangeRebuild> ranges) {
         progress.say("scanning the data pools for " + ranges.size() + " damaged range(s) of keys");
-        return new BlobScan(gateway, store, bucket, ranges, progress)
+        return new BlobScan(storage.store(), storage.pools(), store, bucket, ranges, progress)
                 .run()
                 .thenCompose(scratch -> {
                     progress.say("writing the index");
                     return AsyncLoop.map(
                             ranges,
-                            range -> new RangeRestoration(gateway, store, bucket, range, progress).run(scratch));
+                            range -> new RangeRestoration(multisite, storage, ids, store, bucket, range, progress)
+                                    .run(scratch));
                 })
                 .thenApply(counts -> new RebuildResult(
                         ranges.stream().map(RangeRebuild::range).toList(),
@@ -167,7 +171,7 @@ public record BucketIndexRepair(GatewayStorageLayer gateway, Bucket bucket, Repa
 
     /** Corrects the backtraces that gateways have left incomplete. Returns their number. */
     public CompletableFuture<Long> refreshBacktraces() {
-        Table index = gateway.store().table(bucket.table());
+        Table index = storage.store().table(bucket.table());
         LongAdder changed = new LongAdder();
         return ifSupported(0L, store -> {
             Function<Table.Entry, CompletableFuture<Void>> refresh =
@@ -192,7 +196,7 @@ public record BucketIndexRepair(GatewayStorageLayer gateway, Bucket bucket, Repa
     public CompletableFuture<Void> eachDoubtful(Bytes key, Function<DoubtfulObject, CompletableFuture<?>> visitor) {
         return new ScanPosition(TableSection.DOUBTFUL, key, Bytes.EMPTY)
                 .eachPageWhile(
-                        gateway.store().table(bucket.table()),
+                        storage.store().table(bucket.table()),
                         PAGE,
                         entry -> key.isEmpty() || entry.row().equals(key),
                         page -> AsyncLoop.each(page, entry -> visitor.apply(DoubtfulObject.of(entry))));
@@ -206,10 +210,10 @@ public record BucketIndexRepair(GatewayStorageLayer gateway, Bucket bucket, Repa
                     doubt.key(), PackSlot.packOf(doubt.blobs().getFirst().address())));
         } else if (!doubt.blobs().isEmpty()) {
             GarbageEntry garbage =
-                    new GarbageEntry(gateway.clock().steadyNow().plus(gateway.garbageDelay()), doubt.blobs());
-            change.put(GarbageEntry.cell(gateway.uniqueName()), GarbageEntry.CODEC.toBytes(garbage));
+                    new GarbageEntry(ids.clock().steadyNow().plus(storage.garbageDelay()), doubt.blobs());
+            change.put(GarbageEntry.cell(ids.unique()), GarbageEntry.CODEC.toBytes(garbage));
         }
-        return gateway.store().table(bucket.table()).commit(change);
+        return storage.store().table(bucket.table()).commit(change);
     }
 
     /**
@@ -236,7 +240,7 @@ public record BucketIndexRepair(GatewayStorageLayer gateway, Bucket bucket, Repa
         ObjectVersion restricted = recorded.version().withAcl(Bytes.EMPTY);
         ObjectVersion version =
                 bucket.objectLock() ? restricted.withAttribute(ObjectAttributeNames.LEGAL_HOLD, "ON") : restricted;
-        Table index = gateway.index(bucket);
+        Table index = storage.index(bucket);
         CellAddress noncurrent = BucketIndexEntry.older(version.order());
         Bytes order = Bytes.of(version.order()); // A version that was imported again has another one.
         CellAddress keptId = BucketIndexEntry.orderOf(version.id());

@@ -7,9 +7,13 @@ import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketRegistry;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
+import io.spirula.rgw.storage.ObjectStorage;
+import io.spirula.rgw.storage.StoreErrorReports;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreRepair;
+import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -55,7 +59,11 @@ public final class DamagedIndexMonitor {
      */
     private record Suspect(Bucket bucket, Bytes row, boolean deep) {}
 
-    private final GatewayStorageLayer gateway;
+    private final GatewayMetadata metadata;
+    private final ObjectStorage storage;
+    private final IdGenerator ids;
+    private final BackgroundTasks background;
+    private final StoreErrorReports storeErrors;
     private final StoreRepair driver;
     private final Reactor reactor;
     private final Map<String, Suspect> suspects = new TreeMap<>();
@@ -64,26 +72,37 @@ public final class DamagedIndexMonitor {
     /** The ids of the buckets whose count is in progress. */
     private final Set<String> counting = new HashSet<>();
 
-    public DamagedIndexMonitor(GatewayStorageLayer gateway, StoreRepair driver, Reactor reactor) {
-        this.gateway = gateway;
+    public DamagedIndexMonitor(
+            GatewayMetadata metadata,
+            ObjectStorage storage,
+            IdGenerator ids,
+            BackgroundTasks background,
+            StoreErrorReports storeErrors,
+            StoreRepair driver,
+            Reactor reactor) {
+        this.metadata = metadata;
+        this.storage = storage;
+        this.ids = ids;
+        this.background = background;
+        this.storeErrors = storeErrors;
         this.driver = driver;
         this.reactor = reactor;
     }
 
     /** Watches the buckets until the reactor is closed. */
     public void start() {
-        gateway.observeStoreErrors(this::suspect);
+        storeErrors.observe(this::suspect);
         reactor.execute(() -> {
             repeat(
                     "look for damaged bucket indexes",
                     SWEEP_PAUSE,
-                    () -> gateway.buckets()
+                    () -> metadata.buckets()
                             .each(bucket -> damaged.containsKey(bucket.id())
                                     ? CompletableFuture.allOf()
                                     : scrub(bucket.withOnly())));
             repeat("check damaged bucket indexes", RECHECK_PAUSE, this::recheck);
             // Gateways that have started together must not block a busy shard one right after the other.
-            long spread = Math.floorMod(gateway.uniqueName().hashCode(), FIRST_COUNT.toSeconds());
+            long spread = Math.floorMod(ids.unique().hashCode(), FIRST_COUNT.toSeconds());
             reactor.schedule(
                     FIRST_COUNT.plusSeconds(spread),
                     () -> repeat("count the entries of bucket indexes", COUNT_PAUSE, this::countAll));
@@ -92,7 +111,7 @@ public final class DamagedIndexMonitor {
 
     /** Reports each index that has lost entries to all gateways, whose next sweeps then find it. */
     public CompletableFuture<Void> countAll() {
-        return gateway.buckets()
+        return metadata.buckets()
                 .each(bucket -> damaged.containsKey(bucket.id()) || !counting.add(bucket.id())
                         ? CompletableFuture.allOf()
                         : count(bucket.withOnly()));
@@ -109,30 +128,28 @@ public final class DamagedIndexMonitor {
             yielded.complete(true);
             return AsyncLoop.pause(reactor, BURST_PAUSE);
         };
-        gateway.background()
-                .start(
-                        "count the entries of the index of bucket " + bucket.name(),
-                        () -> repair(bucket)
-                                .findLostEntries(pace)
-                                .whenComplete((found, error) -> {
-                                    if (error != null
-                                            && Futures.cause(error) instanceof StoreException.Damaged damage) {
-                                        suspect(bucket, damage);
-                                    }
-                                })
-                                .thenCompose(found -> found
-                                        ? repair(bucket).reportLostEntries()
-                                        : CompletableFuture.completedFuture(false))
-                                .exceptionally(BucketRegistry.ifRemoved(false)),
-                        () -> {
-                            counting.remove(bucket.id());
-                            yielded.complete(true);
-                        });
+        background.start(
+                "count the entries of the index of bucket " + bucket.name(),
+                () -> repair(bucket)
+                        .findLostEntries(pace)
+                        .whenComplete((found, error) -> {
+                            if (error != null && Futures.cause(error) instanceof StoreException.Damaged damage) {
+                                suspect(bucket, damage);
+                            }
+                        })
+                        .thenCompose(found ->
+                                found ? repair(bucket).reportLostEntries() : CompletableFuture.completedFuture(false))
+                        .exceptionally(BucketRegistry.ifRemoved(false)),
+                () -> {
+                    counting.remove(bucket.id());
+                    yielded.complete(true);
+                });
         return yielded;
     }
 
     private BucketIndexRepair repair(Bucket bucket) {
-        return new BucketIndexRepair(gateway, bucket, new RepairProgress(gateway.clock(), line -> {}));
+        return new BucketIndexRepair(
+                metadata.multisite(), storage, ids, bucket, new RepairProgress(ids.clock(), line -> {}));
     }
 
     /** Returns the buckets whose index was damaged when it was last checked. */
@@ -151,7 +168,7 @@ public final class DamagedIndexMonitor {
 
     private void repeat(String name, Duration pause, Supplier<CompletableFuture<Void>> task) {
         long start = reactor.clock().nanoTime();
-        gateway.background().start(name, task, () -> {
+        background.start(name, task, () -> {
             long idle = Math.max(pause.toNanos(), IDLE_FACTOR * (reactor.clock().nanoTime() - start));
             // A task that has waited for an unavailable PG must not delay the next one for long.
             long limit = pause.multipliedBy(IDLE_FACTOR).toNanos();
@@ -163,8 +180,7 @@ public final class DamagedIndexMonitor {
         Map<String, Suspect> due = new TreeMap<>(suspects);
         due.putAll(damaged);
         suspects.clear();
-        return AsyncLoop.each(
-                due.values(), suspect -> gateway.background().run("check a bucket index", () -> check(suspect)));
+        return AsyncLoop.each(due.values(), suspect -> background.run("check a bucket index", () -> check(suspect)));
     }
 
     private CompletableFuture<Void> scrub(Bucket bucket) {
@@ -199,7 +215,7 @@ public final class DamagedIndexMonitor {
         Bucket bucket = suspect.bucket;
         // The index of a bucket that was deleted meanwhile is missing, too.
         return (found
-                        ? gateway.buckets().findAgain(bucket).thenApply(Objects::nonNull)
+                        ? metadata.buckets().findAgain(bucket).thenApply(Objects::nonNull)
                         : CompletableFuture.completedFuture(false))
                 .thenAccept(isDamaged -> {
                     if (!isDamaged) {

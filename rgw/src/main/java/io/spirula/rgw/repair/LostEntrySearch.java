@@ -18,10 +18,12 @@ import io.spirula.rgw.storage.BlobRef;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketIndexEntry;
 import io.spirula.rgw.storage.GarbageEntry;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.ObjectVersion;
+import io.spirula.rgw.storage.StoragePools;
 import io.spirula.rgw.storage.UploadedPart;
 import io.spirula.rgw.store.CellAddress;
+import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.StoreException;
@@ -49,18 +51,28 @@ final class LostEntrySearch {
     /** The age up to which an upload that has recorded its version is expected to commit it. */
     private static final Duration COMMIT_TIME = Duration.ofMinutes(1);
 
-    private final GatewayStorageLayer gateway;
+    private final GatewayStore store;
+    private final StoragePools pools;
+    private final IdGenerator ids;
     private final BacktraceStore backtraces;
     private final Bucket bucket;
     private final RepairProgress progress;
     private final Table index;
 
-    LostEntrySearch(GatewayStorageLayer gateway, BacktraceStore backtraces, Bucket bucket, RepairProgress progress) {
-        this.gateway = gateway;
+    LostEntrySearch(
+            GatewayStore store,
+            StoragePools pools,
+            IdGenerator ids,
+            BacktraceStore backtraces,
+            Bucket bucket,
+            RepairProgress progress) {
+        this.store = store;
+        this.pools = pools;
+        this.ids = ids;
         this.backtraces = backtraces;
         this.bucket = bucket;
         this.progress = progress;
-        index = gateway.store().table(bucket.table());
+        index = store.table(bucket.table());
     }
 
     CompletableFuture<Void> run() {
@@ -73,7 +85,7 @@ final class LostEntrySearch {
                                 page.stream().map(Table.Entry::row).distinct().toList(),
                                 PARALLEL,
                                 this::replaceLostNewest))
-                .thenCompose(x -> AsyncLoop.each(backtraces.driver().places(gateway.placement()), this::scan))
+                .thenCompose(x -> AsyncLoop.each(backtraces.driver().places(pools.placement()), this::scan))
                 // This comes last, because the scan points versions to the packs to which they have moved.
                 .thenCompose(x -> AsyncLoop.each(
                         List.of(TableSection.CURRENT, TableSection.VERSION),
@@ -106,9 +118,8 @@ final class LostEntrySearch {
 
     private CompletableFuture<Boolean> isGone(BlobAddress anchor) {
         return PackSlot.isSlot(anchor)
-                ? new PackStore(gateway.store()).state(PackSlot.packOf(anchor)).thenApply(Optional::isEmpty)
-                : gateway.store()
-                        .blobs(anchor.place())
+                ? new PackStore(store).state(PackSlot.packOf(anchor)).thenApply(Optional::isEmpty)
+                : store.blobs(anchor.place())
                         .read(anchor.id(), 0, 0, 1)
                         .thenApply(first -> {
                             PooledBuffer.release(first);
@@ -143,7 +154,7 @@ final class LostEntrySearch {
                         }
                         ObjectVersion marker = firstAndNull
                                 .getFirst()
-                                .succeedingDeleteMarker(gateway.clock().now());
+                                .succeedingDeleteMarker(ids.clock().now());
                         ObjectVersion last = firstAndNull.getLast();
                         BucketIndexEntry entry = new BucketIndexEntry(marker, last.isNull() ? last.order() : "");
                         return list(
@@ -162,7 +173,7 @@ final class LostEntrySearch {
                                         page.ids(),
                                         PARALLEL,
                                         id -> PackSlot.isPack(id)
-                                                ? new PackComparison(gateway, backtraces, bucket, progress)
+                                                ? new PackComparison(store, ids, backtraces, bucket, progress)
                                                         .run(new BlobAddress(place, id))
                                                 : compare(new BlobAddress(place, id)))
                                 .thenApply(x -> {
@@ -203,7 +214,7 @@ final class LostEntrySearch {
                     && recorded.version()
                             .modified()
                             .plus(COMMIT_TIME)
-                            .isAfter(gateway.clock().now())) {
+                            .isAfter(ids.clock().now())) {
                 progress.say("skipping the blob " + blob.id() + ", whose upload is less than a minute old");
                 return completedFuture(false);
             }

@@ -7,7 +7,9 @@ import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.backtrace.BlobOwner;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.IdGenerator;
+import io.spirula.rgw.storage.MultisiteLink;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreRepair;
 import java.util.ArrayList;
@@ -24,7 +26,7 @@ import java.util.stream.Collectors;
  * Only the latter may get an empty index, which would hide the objects from clients, from the health check and from the
  * rebuild.
  */
-public record MissingIndexSearch(GatewayStorageLayer gateway, StoreRepair driver) {
+public record MissingIndexSearch(MultisiteLink multisite, ObjectStorage storage, IdGenerator ids, StoreRepair driver) {
     /**
      * Begins the rebuild of each index that lacks its first shard although the bucket has other shards or data. Lists
      * the index pool and the data pools once if any index is missing.
@@ -52,13 +54,13 @@ public record MissingIndexSearch(GatewayStorageLayer gateway, StoreRepair driver
                                 .thenCompose(x -> isMissing(bucket))
                                 .thenCompose(isMissing -> isMissing
                                         ? CompletableFuture.allOf()
-                                        : new BucketIndexRepair(gateway, bucket, progress)
+                                        : new BucketIndexRepair(multisite, storage, ids, bucket, progress)
                                                 .rebuild(false)
                                                 .thenAccept(x -> {})));
     }
 
     private CompletableFuture<Boolean> isMissing(Bucket bucket) {
-        return gateway.store()
+        return storage.store()
                 .table(bucket.table())
                 .read(Bytes.EMPTY, List.of())
                 .thenApply(cells -> false)
@@ -86,7 +88,7 @@ public record MissingIndexSearch(GatewayStorageLayer gateway, StoreRepair driver
             return Optional.ofNullable(page.next());
         };
         return AsyncLoop.each(
-                        driver.places(gateway.placement()),
+                        driver.places(storage.pools().placement()),
                         place -> AsyncLoop.follow(
                                 Bytes.EMPTY,
                                 cursor -> found.size() == wanted.size()

@@ -12,8 +12,9 @@ import io.spirula.rgw.pack.PackStore;
 import io.spirula.rgw.packer.IndexedVersion;
 import io.spirula.rgw.storage.BlobRef;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.ObjectVersion;
+import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.Table;
 import java.util.BitSet;
 import java.util.List;
@@ -22,9 +23,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The part of a {@link LostEntrySearch} that compares the slots of a pack with an index that is in use. */
-record PackComparison(GatewayStorageLayer gateway, BacktraceStore backtraces, Bucket bucket, RepairProgress progress) {
+record PackComparison(
+        GatewayStore store, IdGenerator ids, BacktraceStore backtraces, Bucket bucket, RepairProgress progress) {
     CompletableFuture<Void> run(BlobAddress address) {
-        return ScannedPack.read(gateway.store(), bucket, address, progress)
+        return ScannedPack.read(store, bucket, address, progress)
                 .thenCompose(found -> found.map(this::compare).orElseGet(CompletableFuture::allOf));
     }
 
@@ -38,7 +40,7 @@ record PackComparison(GatewayStorageLayer gateway, BacktraceStore backtraces, Bu
                 ? CompletableFuture.allOf()
                 : index().commit(ScannedPack.reminder(entries.getFirst().key(), before.address()));
         return reminded.thenCompose(unused -> IndexedVersion.ofEntries(index(), entries))
-                .thenCompose(indexed -> new PackStore(gateway.store())
+                .thenCompose(indexed -> new PackStore(store)
                         .state(before.address())
                         .thenCompose(after -> after.isEmpty() || !before.isComplete()
                                 ? CompletableFuture.allOf()
@@ -77,7 +79,7 @@ record PackComparison(GatewayStorageLayer gateway, BacktraceStore backtraces, Bu
         if (other == null) {
             return index().commit(indexed.moveTo(slot));
         }
-        PackStore packs = new PackStore(gateway.store());
+        PackStore packs = new PackStore(store);
         return packs.state(other.pack()).thenCompose(found -> {
             if (found.isEmpty() || found.get().isDead(other.number())) {
                 return index().commit(indexed.moveTo(slot));
@@ -87,7 +89,7 @@ record PackComparison(GatewayStorageLayer gateway, BacktraceStore backtraces, Bu
             own.set(slot.number());
             return !found.get().isComplete()
                     ? completedFuture(false)
-                    : packs.markDead(slot.pack(), own, gateway.uniqueName())
+                    : packs.markDead(slot.pack(), own, ids.unique())
                             .thenCompose(marked -> index().commit(ScannedPack.reminder(indexed.key(), slot.pack())));
         });
     }
@@ -102,6 +104,6 @@ record PackComparison(GatewayStorageLayer gateway, BacktraceStore backtraces, Bu
     }
 
     private Table index() {
-        return gateway.store().table(bucket.table());
+        return store.table(bucket.table());
     }
 }

@@ -16,9 +16,11 @@ import io.spirula.rgw.storage.BlobRef;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketIndexEntry;
 import io.spirula.rgw.storage.GarbageEntry;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.MultisiteCallbacks;
+import io.spirula.rgw.storage.MultisiteLink;
 import io.spirula.rgw.storage.ObjectChangeObserver.ObjectChangeKind;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.ScanPosition;
@@ -50,7 +52,9 @@ final class RangeRestoration {
         }
     }
 
-    private final GatewayStorageLayer gateway;
+    private final MultisiteLink multisite;
+    private final ObjectStorage storage;
+    private final IdGenerator ids;
     private final BacktraceStore backtraces;
     private final Bucket bucket;
     private final RangeRebuild target;
@@ -75,12 +79,16 @@ final class RangeRestoration {
     private final Map<String, FoundBlob> tentative = new TreeMap<>();
 
     RangeRestoration(
-            GatewayStorageLayer gateway,
+            MultisiteLink multisite,
+            ObjectStorage storage,
+            IdGenerator ids,
             BacktraceStore backtraces,
             Bucket bucket,
             RangeRebuild target,
             RepairProgress progress) {
-        this.gateway = gateway;
+        this.multisite = multisite;
+        this.storage = storage;
+        this.ids = ids;
         this.backtraces = backtraces;
         this.bucket = bucket;
         this.target = target;
@@ -111,7 +119,7 @@ final class RangeRestoration {
                         beginKey(note.row()).thenCompose(unused -> target.write(ScannedPack.reminder(key, blob))));
             } else if (PackSlot.isSlot(blob)) {
                 CompletableFuture<Optional<PackState>> read =
-                        packs.computeIfAbsent(PackSlot.packOf(blob), new PackStore(gateway.store())::state);
+                        packs.computeIfAbsent(PackSlot.packOf(blob), new PackStore(storage.store())::state);
                 steps.add(() -> beginKey(note.row())
                         .thenCompose(unused -> read)
                         .thenCompose(found -> found.map(
@@ -189,14 +197,14 @@ final class RangeRestoration {
         List<BlobRef> blobs = recorded.blobs().isEmpty() ? List.of(found.bound()) : recorded.blobs();
         RowCompareAndSet change = new RowCompareAndSet(key);
         if (recorded.anchor().isDeleted()) {
-            GarbageEntry garbage = new GarbageEntry(gateway.clock().steadyNow().plus(gateway.garbageDelay()), blobs);
+            GarbageEntry garbage = new GarbageEntry(ids.clock().steadyNow().plus(storage.garbageDelay()), blobs);
             if (recorded.anchor().isDeletedWithoutSuccessor()) {
                 addTombstone(version, change);
             }
             return target.write(
                     version.isSmall()
                             ? change
-                            : change.put(GarbageEntry.cell(gateway.uniqueName()), GarbageEntry.CODEC.toBytes(garbage)));
+                            : change.put(GarbageEntry.cell(ids.unique()), GarbageEntry.CODEC.toBytes(garbage)));
         }
         if (recorded.blobs().isEmpty()) {
             return keep(found, Reason.PARTS_MISSING, version.id(), blobs);
@@ -218,7 +226,7 @@ final class RangeRestoration {
      * deletion and would send the version back. All null versions share one tombstone, which the newest one gets.
      */
     private void addTombstone(ObjectVersion version, RowCompareAndSet change) {
-        MultisiteCallbacks.SyncLogWriter journal = gateway.replication().journal(bucket);
+        MultisiteCallbacks.SyncLogWriter journal = multisite.callbacks().journal(bucket);
         if (journal != null && !(version.isNull() && (hasNull || hasDeletedNull))) {
             // The entries are not announced, because the range is still closed. The next scan of the log finds them.
             journal.record(ObjectChangeKind.REMOVED, version, change);
@@ -248,7 +256,7 @@ final class RangeRestoration {
             }
         }
         if (entry == null) {
-            add(hidden.succeedingDeleteMarker(gateway.clock().now()), change);
+            add(hidden.succeedingDeleteMarker(ids.clock().now()), change);
         }
         if (isNewestLost) {
             String lost = newer.isEmpty() ? "" : newer.getFirst().id();

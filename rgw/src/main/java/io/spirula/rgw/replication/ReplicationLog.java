@@ -6,10 +6,12 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.LoopStep;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.ObjectChangeObserver;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.store.CellAddress;
+import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.Table;
@@ -23,7 +25,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The marks and the records of copies in one bucket's index. */
-public record ReplicationLog(GatewayStorageLayer gateway, Bucket bucket) {
+public record ReplicationLog(GatewayMetadata metadata, GatewayStore store, IdGenerator ids, Bucket bucket) {
     private static final int PAGE = 1000;
     private static final int PARALLEL = 32;
 
@@ -39,11 +41,16 @@ public record ReplicationLog(GatewayStorageLayer gateway, Bucket bucket) {
             List<ReplicationMark> marks, @Nullable ScanPosition next) {}
 
     public Table table() {
-        return gateway.store().table(bucket.table());
+        return store.table(bucket.table());
     }
 
     /** Adds a mark to a change of a version, if the bucket's rules may select it. Any reactor may call this. */
-    public void mark(ObjectChangeObserver.ObjectChangeKind change, ObjectVersion version, RowCompareAndSet commit) {
+    public static void mark(
+            IdGenerator ids,
+            Bucket bucket,
+            ObjectChangeObserver.ObjectChangeKind change,
+            ObjectVersion version,
+            RowCompareAndSet commit) {
         ReplicationConfiguration configuration = ReplicationConfiguration.of(bucket);
         ReplicationMark.Kind kind = switch (change) {
             case CREATED, MARKED -> ReplicationMark.Kind.WRITTEN;
@@ -52,21 +59,20 @@ public record ReplicationLog(GatewayStorageLayer gateway, Bucket bucket) {
         };
         // A removed version may have a record from the time of other rules.
         if (configuration != null && (kind == ReplicationMark.Kind.REMOVED || configuration.covers(commit.row()))) {
-            newMark(commit.row(), version.order(), kind, VersionOutline.of(version))
+            newMark(ids, commit.row(), version.order(), kind, VersionOutline.of(version))
                     .addTo(commit);
         }
     }
 
     /** Returns a mark that is not stored yet. */
     public ReplicationMark newMark(Bytes key, String order, ReplicationMark.Kind kind, VersionOutline version) {
+        return newMark(ids, key, order, kind, version);
+    }
+
+    private static ReplicationMark newMark(
+            IdGenerator ids, Bytes key, String order, ReplicationMark.Kind kind, VersionOutline version) {
         return new ReplicationMark(
-                key,
-                order,
-                gateway.uniqueName().substring(16),
-                kind,
-                gateway.clock().now(),
-                version,
-                null);
+                key, order, ids.unique().substring(16), kind, ids.clock().now(), version, null);
     }
 
     /** Returns a page of marks, which may be empty. Those of the last second may be missing. */
@@ -131,10 +137,10 @@ public record ReplicationLog(GatewayStorageLayer gateway, Bucket bucket) {
         ReplicationConfiguration configuration = ReplicationConfiguration.of(bucket);
         if (configuration == null
                 || configuration.ruleFor(key, version) == null
-                || !gateway.replication().sendsToTarget(bucket)) {
+                || !metadata.multisite().callbacks().sendsToTarget(bucket)) {
             return completedFuture(Optional.empty());
         }
-        return ReplicationTarget.find(gateway.settings(), configuration.target())
+        return ReplicationTarget.find(metadata.settings(), configuration.target())
                 .thenCompose(target -> table().find(key, CopyRecord.cell(version.order()), CopyRecord.CODEC::fromBytes)
                         .thenCompose(copy -> target != null
                                         && copy != null

@@ -4,7 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.format.Formatter;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
+import io.spirula.rgw.storage.NamedDocumentStore;
+import io.spirula.rgw.storage.ObjectStorage;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -63,18 +66,21 @@ public record ReplicationStatus(
     }
 
     /** Reads the status of a bucket that has a configuration, with the backlog that the sender has counted last. */
-    public static CompletableFuture<ReplicationStatus> read(GatewayStorageLayer gateway, Bucket bucket) {
+    public static CompletableFuture<ReplicationStatus> read(
+            NamedDocumentStore settings, ObjectStorage storage, Bucket bucket) {
         ReplicationConfiguration configuration = requireNonNull(ReplicationConfiguration.of(bucket));
-        return ReplicationTarget.find(gateway.settings(), configuration.target())
-                .thenCompose(target -> ReplicationState.read(gateway.settings(bucket))
+        return ReplicationTarget.find(settings, configuration.target())
+                .thenCompose(target -> ReplicationState.read(storage.settings(bucket))
                         .thenApply(state -> of(bucket, configuration, target, state)));
     }
 
     /** Reads the status of a bucket that has a configuration, and counts its backlog anew. */
-    public static CompletableFuture<ReplicationStatus> count(GatewayStorageLayer gateway, Bucket bucket) {
-        return read(gateway, bucket)
-                .thenCompose(status ->
-                        new ReplicationLog(gateway, bucket).exactBacklog().thenApply(status::with));
+    public static CompletableFuture<ReplicationStatus> count(
+            GatewayMetadata metadata, ObjectStorage storage, IdGenerator ids, Bucket bucket) {
+        return read(metadata.settings(), storage, bucket)
+                .thenCompose(status -> new ReplicationLog(metadata, storage.store(), ids, bucket)
+                        .exactBacklog()
+                        .thenApply(status::with));
     }
 
     /** Returns up to {@code max} statuses in the order of {@link #SUMMARIES}, and then of their oldest changes. */

@@ -1,8 +1,10 @@
 package io.spirula.rgw.rotation;
 
+import io.spirula.common.env.Clock;
 import io.spirula.common.env.Reactor;
 import io.spirula.rgw.keyring.KeyPurpose;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.ObjectStorage;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +21,9 @@ public final class KeyRingUpkeep {
 
     private static final Logger LOG = LoggerFactory.getLogger(KeyRingUpkeep.class);
 
-    private final GatewayStorageLayer gateway;
+    private final GatewayMetadata metadata;
+    private final ObjectStorage storage;
+    private final Clock clock;
     private final Reactor reactor;
     private final Supplier<CompletableFuture<List<KeyZone>>> zonesIfMaster;
     private long nextSearchNanos;
@@ -31,8 +35,14 @@ public final class KeyRingUpkeep {
      * @param zonesIfMaster returns all zones, or none if another zone is the master
      */
     public KeyRingUpkeep(
-            GatewayStorageLayer gateway, Reactor reactor, Supplier<CompletableFuture<List<KeyZone>>> zonesIfMaster) {
-        this.gateway = gateway;
+            GatewayMetadata metadata,
+            ObjectStorage storage,
+            Clock clock,
+            Reactor reactor,
+            Supplier<CompletableFuture<List<KeyZone>>> zonesIfMaster) {
+        this.metadata = metadata;
+        this.storage = storage;
+        this.clock = clock;
         this.reactor = reactor;
         this.zonesIfMaster = zonesIfMaster;
         nextSearchNanos = reactor.clock().nanoTime();
@@ -40,7 +50,7 @@ public final class KeyRingUpkeep {
 
     /** Does one round. Neither a damaged record nor a zone that is away holds up the other task. */
     public CompletableFuture<Void> run() {
-        return gateway.keyRing()
+        return metadata.keyRing()
                 .store()
                 .read()
                 .thenCompose(x -> CompletableFuture.allOf(encryptRecords(), replaceMasterKey()));
@@ -55,7 +65,7 @@ public final class KeyRingUpkeep {
                 .get()
                 .thenCompose(zones -> zones.isEmpty()
                         ? CompletableFuture.completedFuture(List.<String>of())
-                        : new KeyRotation(gateway.keyRing(), zones, reactor, LOG::info).replaceMasterKey())
+                        : new KeyRotation(metadata.keyRing(), zones, reactor, LOG::info).replaceMasterKey())
                 .thenAccept(waiting -> nextSearchNanos =
                         reactor.clock().nanoTime() + (waiting.isEmpty() ? SEARCH_PERIOD.toNanos() : 0));
     }
@@ -64,8 +74,8 @@ public final class KeyRingUpkeep {
         return hasEncryptedRecords
                 ? CompletableFuture.allOf()
                 : new KeyRotation(
-                                gateway.keyRing(),
-                                List.of(new KeyZone.Local("of this gateway", gateway)),
+                                metadata.keyRing(),
+                                List.of(new KeyZone.Local("of this gateway", metadata, storage, clock)),
                                 reactor,
                                 LOG::debug)
                         .scanAll(KeyPurpose.SECRETS, KeyUseScan.Mode.REWRAP, List.of())

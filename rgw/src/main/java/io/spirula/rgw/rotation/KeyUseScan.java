@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Clock;
 import io.spirula.common.env.Futures;
 import io.spirula.common.env.LogRateLimiter;
 import io.spirula.common.stream.AsyncLoop;
@@ -15,9 +16,10 @@ import io.spirula.rgw.keyring.RingKey;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketObjects;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.MultipartUpload;
 import io.spirula.rgw.storage.MultipartUploads;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.WrappedDataKey;
 import io.spirula.rgw.store.CellAddress;
@@ -84,7 +86,9 @@ public final class KeyUseScan {
         }
     }
 
-    private final GatewayStorageLayer gateway;
+    private final GatewayMetadata metadata;
+    private final ObjectStorage storage;
+    private final Clock clock;
     private final KeySet keys;
     private final Progress from;
     private final Map<String, Long> uses;
@@ -92,8 +96,10 @@ public final class KeyUseScan {
     private long seen;
     private long rewrapped;
 
-    KeyUseScan(GatewayStorageLayer gateway, KeySet keys, Progress from) {
-        this.gateway = gateway;
+    KeyUseScan(GatewayMetadata metadata, ObjectStorage storage, Clock clock, KeySet keys, Progress from) {
+        this.metadata = metadata;
+        this.storage = storage;
+        this.clock = clock;
         this.keys = keys;
         this.from = from;
         uses = new TreeMap<>(from.uses);
@@ -103,14 +109,13 @@ public final class KeyUseScan {
     }
 
     CompletableFuture<Progress> run() {
-        long start = gateway.clock().nanoTime();
+        long start = clock.nanoTime();
         return AsyncLoop.<Position, Progress>iterate(
                 requireNonNull(from.next),
-                at -> page(at).thenApply(next ->
-                        next.isPresent() && gateway.clock().nanoTime() - start < STEP.toNanos()
-                                ? LoopStep.next(next.get())
-                                : LoopStep.last(new Progress(
-                                        from.purpose, from.mode, next.orElse(null), seen, rewrapped, uses, problems))));
+                at -> page(at).thenApply(next -> next.isPresent() && clock.nanoTime() - start < STEP.toNanos()
+                        ? LoopStep.next(next.get())
+                        : LoopStep.last(new Progress(
+                                from.purpose, from.mode, next.orElse(null), seen, rewrapped, uses, problems))));
     }
 
     private CompletableFuture<Optional<Position>> page(Position at) {
@@ -120,7 +125,7 @@ public final class KeyUseScan {
         if (at.bucket.isEmpty()) {
             return nextBucket(at);
         }
-        return gateway.buckets()
+        return metadata.buckets()
                 .find(at.tenant, at.bucket)
                 .thenCompose(bucket ->
                         bucket == null ? completedFuture(Optional.<ScanPosition>empty()) : index(bucket, at.inTable))
@@ -128,7 +133,7 @@ public final class KeyUseScan {
     }
 
     private CompletableFuture<Optional<ScanPosition>> records(ScanPosition at) {
-        return at.scan(gateway.uncachedRoot().table(), PAGE)
+        return at.scan(metadata.uncachedRoot().table(), PAGE)
                 .thenCompose(page -> AsyncLoop.each(page.entries(), entry -> {
                             var record =
                                     new EncryptedRecord(entry.row(), new CellAddress(at.section(), entry.column()));
@@ -141,7 +146,7 @@ public final class KeyUseScan {
     }
 
     private CompletableFuture<Optional<Position>> nextBucket(Position at) {
-        return gateway.buckets().list(at.tenant, at.bucket, 1).thenCompose(found -> {
+        return metadata.buckets().list(at.tenant, at.bucket, 1).thenCompose(found -> {
             // Uploads come first, because they become versions.
             var next = found.stream()
                     .findFirst()
@@ -149,7 +154,7 @@ public final class KeyUseScan {
                             new Position(bucket.tenant(), bucket.name(), ScanPosition.start(TableSection.UPLOAD)));
             return next.isPresent() && !at.bucket.isEmpty() || from.mode != Mode.BEFORE_ERASURE
                     ? completedFuture(next)
-                    : gateway.buckets()
+                    : metadata.buckets()
                             .orphans()
                             .thenCompose(orphans -> AsyncLoop.each(orphans, PARALLEL, this::reportUnlessEmpty))
                             .thenApply(x -> next);
@@ -161,7 +166,7 @@ public final class KeyUseScan {
         return AsyncLoop.all(
                         List.of(TableSection.UPLOAD, TableSection.CURRENT, TableSection.DOUBTFUL),
                         section -> ScanPosition.start(section)
-                                .scan(gateway.store().table(orphan.table()), 1)
+                                .scan(storage.store().table(orphan.table()), 1)
                                 .thenApply(page -> page.entries().isEmpty()))
                 .thenAccept(isEmpty -> {
                     if (!isEmpty) {
@@ -179,7 +184,7 @@ public final class KeyUseScan {
                             || cause instanceof StoreException.TableOrBlobNotFound)) {
                         return CompletableFuture.failedFuture(error);
                     }
-                    return gateway.buckets().findAgain(bucket).thenApply(present -> {
+                    return metadata.buckets().findAgain(bucket).thenApply(present -> {
                         if (present != null) {
                             report(nameOf(bucket), cause.getMessage());
                         }
@@ -189,8 +194,8 @@ public final class KeyUseScan {
     }
 
     private CompletableFuture<Optional<ScanPosition>> uploads(Bucket bucket, ScanPosition at) {
-        MultipartUploads uploads = gateway.objects(bucket).uploads();
-        return at.scan(gateway.index(bucket), PAGE)
+        MultipartUploads uploads = storage.objects(bucket).uploads();
+        return at.scan(storage.index(bucket), PAGE)
                 .thenCompose(page -> AsyncLoop.each(page.entries(), PARALLEL, entry -> {
                             MultipartUpload upload = MultipartUpload.CODEC.fromBytes(entry.value());
                             return visit(bucket, upload.attributes(), () -> uploads.rewrap(entry.row(), upload, keys));
@@ -200,8 +205,8 @@ public final class KeyUseScan {
     }
 
     private CompletableFuture<Optional<ScanPosition>> versions(Bucket bucket, ScanPosition at) {
-        BucketObjects objects = gateway.objects(bucket);
-        return gateway.index(bucket)
+        BucketObjects objects = storage.objects(bucket);
+        return storage.index(bucket)
                 .scanVersions(at.row(), at.column(), PAGE)
                 .thenCompose(page -> AsyncLoop.each(page.entries(), PARALLEL, entry -> {
                             ObjectVersion version = ObjectVersion.CODEC.fromBytes(entry.value());
@@ -217,11 +222,11 @@ public final class KeyUseScan {
 
     /** A rewrap that was killed after its commit has left the old wrapped key in the version's backtrace. */
     private CompletableFuture<Boolean> refreshBacktrace(Bucket bucket, Table.Entry entry, ObjectVersion version) {
-        return gateway.backtraces()
+        return storage.backtraces()
                 .filter(x -> from.mode == Mode.BEFORE_ERASURE
                         && WrappedDataKey.in(version.attributes()).isPresent())
                 .map(store -> store.refresh(
-                        gateway.index(bucket), entry.row(), store.format().version(entry.value()), false))
+                        storage.index(bucket), entry.row(), store.format().version(entry.value()), false))
                 .orElseGet(() -> completedFuture(false));
     }
 
@@ -229,7 +234,7 @@ public final class KeyUseScan {
         return from.mode != Mode.BEFORE_ERASURE
                 ? CompletableFuture.allOf()
                 : ScanPosition.start(TableSection.DOUBTFUL)
-                        .scan(gateway.index(bucket), 1)
+                        .scan(storage.index(bucket), 1)
                         .thenAccept(page -> page.entries()
                                 .forEach(x ->
                                         report(nameOf(bucket), "it has doubtful objects; restore or remove them")));
@@ -255,7 +260,7 @@ public final class KeyUseScan {
             report(name, e.getMessage());
             return CompletableFuture.allOf();
         }
-        return visit(name, key, () -> gateway.uncachedRoot().encryptAnew(record.row(), record.cell()));
+        return visit(name, key, () -> metadata.uncachedRoot().encryptAnew(record.row(), record.cell()));
     }
 
     /** Counts or rewraps one item. A record in plain text has no key. */

@@ -3,10 +3,12 @@ package io.spirula.rgw.rotation;
 import io.spirula.common.daemon.GatedFormat;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
+import io.spirula.common.env.Clock;
 import io.spirula.rgw.keyring.KeyRing;
 import io.spirula.rgw.keyring.KeySet;
 import io.spirula.rgw.keyring.RingKey;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.ObjectStorage;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -72,10 +74,10 @@ public interface KeyZone {
     CompletableFuture<KeyUseScan.Progress> scan(KeyUseScan.Progress from);
 
     /** The zone of a gateway in this process. */
-    record Local(String name, GatewayStorageLayer gateway) implements KeyZone {
+    record Local(String name, GatewayMetadata metadata, ObjectStorage storage, Clock clock) implements KeyZone {
         @Override
         public CompletableFuture<RingState> exchange(Offer offer) {
-            KeyRing ring = gateway.keyRing();
+            KeyRing ring = metadata.keyRing();
             return ring.store()
                     .update(keys -> keys.merge(offer.keys)
                             .without(key -> key.state() == RingKey.State.RETIRED && offer.erased.contains(key.id())))
@@ -84,7 +86,10 @@ public interface KeyZone {
 
         @Override
         public CompletableFuture<KeyUseScan.Progress> scan(KeyUseScan.Progress from) {
-            return gateway.keyRing().store().reload().thenCompose(keys -> new KeyUseScan(gateway, keys, from).run());
+            return metadata.keyRing()
+                    .store()
+                    .reload()
+                    .thenCompose(keys -> new KeyUseScan(metadata, storage, clock, keys, from).run());
         }
     }
 }

@@ -15,13 +15,15 @@ import io.spirula.rgw.operation.RequestTarget;
 import io.spirula.rgw.s3.cors.Cors;
 import io.spirula.rgw.s3.object.PostObject;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.BucketRegistry;
+import io.spirula.rgw.storage.UserRegistry;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The stages that find out who has sent a request, and the CORS answers to requests without a verified sender. */
 record AuthenticationStages(
-        GatewayStorageLayer gateway,
+        UserRegistry users,
+        BucketRegistry buckets,
         Authenticator authenticator,
         RequestTargetParser targetParser,
         Cors cors,
@@ -85,12 +87,11 @@ record AuthenticationStages(
     private CompletableFuture<RequestTarget> unverifiedTarget(Request request) {
         String credential =
                 request.query().get("X-Amz-Credential", request.query().get("AWSAccessKeyId", ""));
-        return gateway.users()
-                .findByKey(credential.split("/", 2)[0])
+        return users.findByKey(credential.split("/", 2)[0])
                 .thenApply(user -> targetParser.target(request, user == null ? "" : user.tenant()));
     }
 
     private CompletableFuture<@Nullable Bucket> bucket(RequestTarget target) {
-        return gateway.buckets().find(target.tenant(), target.bucket());
+        return buckets.find(target.tenant(), target.bucket());
     }
 }

@@ -16,7 +16,9 @@ import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.RequestTarget;
 import io.spirula.rgw.operation.ResponseKeepAlive;
 import io.spirula.rgw.policy.EvaluationBudget;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.User;
 import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The stages that admit a request and build its {@link RequestContext}: the caller, the route and the bucket. */
 record ContextStages(
-        GatewayStorageLayer gateway,
+        GatewayMetadata metadata,
+        ObjectStorage storage,
+        IdGenerator ids,
         Reactor reactor,
         RequestTargetParser targetParser,
         AdmissionControl admission,
@@ -50,7 +54,7 @@ record ContextStages(
     /** Reads the signing user, and waits for that user's memory budget and turn. */
     CompletableFuture<Response> admit(Exchange exchange, Pipeline next) {
         exchange.meter.authenticated(exchange.sender());
-        exchange.signerRevision = gateway.metadataRevision();
+        exchange.signerRevision = metadata.revision();
         String id = exchange.sender().user();
         return id == null
                 ? admitAs(null, exchange, next)
@@ -85,13 +89,13 @@ record ContextStages(
     }
 
     CompletableFuture<Response> routeForm(Exchange exchange, Pipeline next) {
-        return next.run(exchange.with(inTenant(exchange)).with(Routes.FORM));
+        return next.run(exchange.with(inTenant(exchange)).with(routes.form));
     }
 
     CompletableFuture<Response> routeWebsitePage(Exchange exchange, Pipeline next) {
         Bytes path = exchange.target().key();
         return next.run(exchange.with(exchange.target().withKey(path.slice(1, path.size() - 1)))
-                .with(Routes.WEBSITE_PAGE));
+                .with(routes.websitePage));
     }
 
     private RequestTarget inTenant(Exchange exchange) {
@@ -128,7 +132,9 @@ record ContextStages(
         AdmissionControl.AdmittedRequest ticket = exchange.ticket();
         ticket.count(exchange.caller());
         return new RequestContext(
-                gateway,
+                metadata,
+                storage,
+                ids,
                 new RequestAuthorization(access, callers, exchange.signerRevision, exchange.meter.audit()),
                 sender.withBody(ticket.receive(sender.request().body())),
                 exchange.caller(),

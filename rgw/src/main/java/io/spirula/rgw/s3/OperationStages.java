@@ -11,8 +11,10 @@ import io.spirula.rgw.operation.TargetAuthorization;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.s3.configuration.RequestPayment;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.BucketRegistry;
 import io.spirula.rgw.storage.MultisiteCallbacks.BucketLocation;
+import io.spirula.rgw.storage.MultisiteLink;
+import io.spirula.rgw.storage.StoreErrorReports;
 import io.spirula.rgw.storage.User;
 import io.spirula.rgw.storage.UserSettingNames;
 import io.spirula.rgw.store.StoreException;
@@ -20,7 +22,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The stages that check a routed request, authorize it and run its operation. */
-record OperationStages(GatewayStorageLayer gateway, RequestTargetParser targetParser) {
+record OperationStages(
+        BucketRegistry buckets,
+        MultisiteLink multisite,
+        StoreErrorReports storeErrors,
+        RequestTargetParser targetParser) {
     private static final int MAX_ATTEMPTS = 100;
 
     /** Charges the request to the rate limits of its user and its bucket. */
@@ -78,10 +84,10 @@ record OperationStages(GatewayStorageLayer gateway, RequestTargetParser targetPa
         Request request = call.request();
         Bucket bucket = call.found();
         if (bucket != null) {
-            checkLocation(call, gateway.location(bucket), action);
+            checkLocation(call, multisite.location(bucket), action);
         }
         User sender = call.caller().ownUser();
-        if (gateway.replication().isReadOnly()
+        if (multisite.callbacks().isReadOnly()
                 && !call.target().isService()
                 && !request.isRead()
                 && (sender == null || !sender.settings().containsKey(UserSettingNames.SYSTEM))) {
@@ -125,12 +131,12 @@ record OperationStages(GatewayStorageLayer gateway, RequestTargetParser targetPa
         Bucket bucket = call.found();
         CompletableFuture<Boolean> exists = CompletableFuture.completedFuture(true);
         if (bucket != null && error instanceof StoreException.TableSealed) {
-            exists = gateway.buckets().removeSealed(bucket).thenApply(x -> false);
+            exists = buckets.removeSealed(bucket).thenApply(x -> false);
         } else if (bucket != null && error instanceof StoreException.TableOrBlobNotFound missing) {
-            gateway.reportStoreError(bucket, missing);
-            exists = gateway.buckets().findAgain(bucket).thenApply(now -> now != null);
+            storeErrors.report(bucket, missing);
+            exists = buckets.findAgain(bucket).thenApply(now -> now != null);
         } else if (bucket != null && error instanceof StoreException.Damaged damage) {
-            gateway.reportStoreError(bucket, damage);
+            storeErrors.report(bucket, damage);
         }
         return exists.thenCompose(still -> CompletableFuture.failedFuture(
                 still ? error : S3Error.NO_SUCH_BUCKET.ofBucket(call.bucket().name())));

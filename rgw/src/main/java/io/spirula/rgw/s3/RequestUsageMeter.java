@@ -4,7 +4,6 @@ import io.spirula.common.env.Futures;
 import io.spirula.common.http.message.Response;
 import io.spirula.common.stream.ByteSource;
 import io.spirula.common.tenant.AddressTenants;
-import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.rgw.auth.AuthenticatedRequest;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Error;
@@ -13,10 +12,8 @@ import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.ratelimit.RateLimit;
 import io.spirula.rgw.ratelimit.RateLimiter;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.User;
 import io.spirula.rgw.usage.UsageCounts;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -33,11 +30,9 @@ final class RequestUsageMeter {
     private static final int NOT_FOUND = 404;
     private static final int FIRST_ERROR = 400;
 
-    private final GatewayStorageLayer gateway;
-    private final RateLimiter limiter;
+    private final RequestMeters meters;
     private final boolean log;
     private final @Nullable OpsLogEntry entry;
-    private final RequestCounters counters;
     private final long sinceNanos;
     private final List<RateLimiter.RequestCharge> uses = new ArrayList<>();
     private long received;
@@ -51,20 +46,13 @@ final class RequestUsageMeter {
     private boolean awaitsFirstByte;
 
     /** Starts to meter a request that has just arrived. */
-    RequestUsageMeter(
-            Request request,
-            GatewayStorageLayer gateway,
-            RateLimiter limiter,
-            S3ServiceOptions options,
-            RequestCounters counters) {
-        this.gateway = gateway;
-        this.limiter = limiter;
+    RequestUsageMeter(Request request, RequestMeters meters, S3ServiceOptions options) {
+        this.meters = meters;
         log = options.usageLog();
         Consumer<String> opsLog = options.opsLog();
-        entry = opsLog == null ? null : new OpsLogEntry(request, gateway.clock(), opsLog);
+        entry = opsLog == null ? null : new OpsLogEntry(request, meters.clock(), opsLog);
         this.request = request;
-        this.counters = counters;
-        sinceNanos = gateway.clock().nanoTime();
+        sinceNanos = meters.clock().nanoTime();
     }
 
     /** Returns the request with a body that is counted while it is read. */
@@ -111,7 +99,7 @@ final class RequestUsageMeter {
         if (member != null && member.account() != null) {
             RateLimit own = RateLimit.of(member.settings().get(RateLimit.SETTING));
             if (own.enabled()) {
-                uses.add(limiter.use("user " + member.id(), own, read));
+                uses.add(meters.limiter().use("user " + member.id(), own, read));
             }
         }
         if (bucket != null) {
@@ -119,27 +107,15 @@ final class RequestUsageMeter {
                     use("bucket " + bucket.id(), bucket.document(RateLimit.SETTING), "bucket", read);
             ofOthersBucket = started.userId().equals(bucket.owner()) ? null : ofBucket;
         }
-        Duration delay = uses.isEmpty() ? Duration.ZERO : limiter.start(uses);
-        if (!delay.isZero()) {
-            uses.clear(); // A refused request does not count.
-            gateway.tenants()
-                    .record(request.headers().get(Request.SENDER, ""), "rate limit", ThrottleLedger.Effect.REFUSED);
-            throw S3Error.SLOW_DOWN
-                    .exception()
-                    .withHeader(
-                            "retry-after", Long.toString(delay.plusMillis(999).toSeconds()));
-        }
+        meters.admit(request, uses);
     }
 
     private RateLimiter.@Nullable RequestCharge use(String name, @Nullable String own, String scope, boolean read) {
-        RateLimit limit = RateLimit.of(own);
-        if (!limit.enabled()) {
-            limit = RateLimit.of(gateway.global().get(RateLimit.SETTING + "-" + scope));
-        }
+        RateLimit limit = meters.limit(own, scope);
         if (!limit.enabled()) {
             return null;
         }
-        uses.add(limiter.use(name, limit, read));
+        uses.add(meters.limiter().use(name, limit, read));
         return uses.getLast();
     }
 
@@ -168,9 +144,9 @@ final class RequestUsageMeter {
     Response finish(Response answer) {
         Response response = entry == null ? answer : entry.finish(answer, signer, category, received);
         if (response.status() == S3Error.ACCESS_DENIED.status()) {
-            gateway.denials().add(signer, request, category);
+            meters.denials().add(signer, request, category);
         }
-        counters.add(category, received, response, gateway.clock().nanoTime() - sinceNanos);
+        meters.counters().add(category, received, response, meters.clock().nanoTime() - sinceNanos);
         boolean refused = response.status() >= FIRST_ERROR && response.status() != NOT_FOUND;
         if (refused && ofOthersBucket != null && uses.remove(ofOthersBucket)) {
             ofOthersBucket.cancel(); // Strangers must not lock the owner out.
@@ -210,6 +186,6 @@ final class RequestUsageMeter {
         String name = missing || response.status() == NOT_FOUND
                 ? "-"
                 : finished.target().bucket();
-        return traffic -> gateway.usageLog().add(owner, name, category, traffic);
+        return traffic -> meters.usageLog().add(owner, name, category, traffic);
     }
 }

@@ -7,17 +7,18 @@ import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.s3.cors.Cors;
 import io.spirula.rgw.s3.logging.AccessLog;
 import io.spirula.rgw.s3.website.Website;
+import io.spirula.rgw.stream.BackgroundTasks;
 import java.util.concurrent.CompletableFuture;
 
 /** The stages that act on the outcome of the stages after them. */
-record ResponseStages(Cors cors, AccessLog log, ErrorResponses errors) {
+record ResponseStages(Cors cors, AccessLog log, ErrorResponses errors, BackgroundTasks background) {
     CompletableFuture<Response> addCorsHeaders(Exchange exchange, Pipeline next) {
         return cors.added(exchange.call(), next.run(exchange));
     }
 
     /** Applies a website's redirects, and runs the later stages for the page and then for any error document. */
     CompletableFuture<Response> serveWebsite(Exchange exchange, Pipeline next) {
-        return Website.visit(exchange.call(), page -> next.run(exchange.with(page)));
+        return Website.visit(exchange.call(), background, page -> next.run(exchange.with(page)));
     }
 
     /** Sends whitespace while a long operation runs, and releases the request's document when it ends. */

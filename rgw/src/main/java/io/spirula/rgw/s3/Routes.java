@@ -18,12 +18,16 @@ import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.notification.EndpointCheck;
+import io.spirula.rgw.notification.TopicRegistry;
 import io.spirula.rgw.operation.BucketXmlConfiguration;
 import io.spirula.rgw.operation.DeclaredRights;
+import io.spirula.rgw.operation.DefaultOwnership;
 import io.spirula.rgw.operation.GatewayApi;
 import io.spirula.rgw.operation.RequestTarget;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.policy.Action;
+import io.spirula.rgw.replication.ReplicationLog;
+import io.spirula.rgw.replication.ReplicationStatus;
 import io.spirula.rgw.s3.access.AclOperations;
 import io.spirula.rgw.s3.access.BucketPolicy;
 import io.spirula.rgw.s3.access.BucketPublicAccess;
@@ -46,6 +50,7 @@ import io.spirula.rgw.s3.lifecycle.BucketLifecycle;
 import io.spirula.rgw.s3.lock.LegalHold;
 import io.spirula.rgw.s3.lock.ObjectLockConfiguration;
 import io.spirula.rgw.s3.lock.ObjectRetention;
+import io.spirula.rgw.s3.logging.AccessLog;
 import io.spirula.rgw.s3.logging.BucketLogging;
 import io.spirula.rgw.s3.multipart.AbortMultipartUpload;
 import io.spirula.rgw.s3.multipart.CompleteMultipartUpload;
@@ -67,6 +72,9 @@ import io.spirula.rgw.s3.replication.BucketReplication;
 import io.spirula.rgw.s3.tagging.BucketTagging;
 import io.spirula.rgw.s3.tagging.ObjectTagging;
 import io.spirula.rgw.s3.website.Website;
+import io.spirula.rgw.storage.EncryptionKeys;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -130,33 +138,54 @@ final class Routes {
             PUT_BUCKET_OWNERSHIP_CONTROLS,
             TAG_RESOURCE);
 
-    static final Route FORM = new Route(new PostObject(), UPLOAD, "post_obj");
-    static final Route WEBSITE_PAGE = new Route(new GetObject(), DOWNLOAD, "get_obj");
+    final Route form;
+    final Route websitePage;
 
     private final Map<String, Route> routes = new HashMap<>();
 
     private final Set<GatewayApi> apis;
 
+    /** Creates the operations of one reactor, and passes each the parts of the storage layer that it needs. */
     Routes(
+            GatewayStorageLayer gateway,
             Executor reactor,
             Set<GatewayApi> apis,
             WebIdentityAction webIdentity,
             EndpointCheck endpoints,
-            long heapBytes) {
+            AccessLog log) {
         this.apis = apis;
-        add("service GET", new ListBuckets(), BUCKET_LIST, "list_buckets");
-        add("service HEAD", new ListBuckets(), BUCKET_LIST, "list_buckets"); // Load balancers probe with it.
+        GatewayMetadata metadata = gateway.metadata();
+        EncryptionKeys keys = gateway.keys();
+        var getObject =
+                new GetObject(keys, bucket -> new ReplicationLog(metadata, gateway.store(), gateway.ids(), bucket));
+        this.form = new Route(new PostObject(keys), UPLOAD, "post_obj");
+        this.websitePage = new Route(getObject, DOWNLOAD, "get_obj");
+        long heapBytes = gateway.heapBytes();
+        var listBuckets = new ListBuckets(gateway.store().isLocal());
+        var logging = new BucketLogging(log.objects());
+        var replication = new BucketReplication(
+                metadata.buckets(),
+                metadata.multisite(),
+                bucket -> ReplicationStatus.read(metadata.settings(), gateway.storage(), bucket));
+        var createBucket = new CreateBucket(
+                metadata.buckets(),
+                metadata.multisite(),
+                gateway.storage().queues(),
+                () -> DefaultOwnership.ofNewBuckets(metadata.settings()));
+        var notification = new BucketNotification(new TopicRegistry(metadata.settings()));
+        add("service GET", listBuckets, BUCKET_LIST, "list_buckets");
+        add("service HEAD", listBuckets, BUCKET_LIST, "list_buckets"); // Load balancers probe with it.
         // The form names the operation, which has its own declaration.
         add(
                 "service POST",
                 new AwsQueryProtocol(apis, webIdentity, new TopicOperations(endpoints)::run),
                 DeclaredRights.NONE);
 
-        add("service GET usage", new GetUsageOperation(), LIST_ALL_MY_BUCKETS, "get_self_usage");
+        add("service GET usage", new GetUsageOperation(gateway.quotas()), LIST_ALL_MY_BUCKETS, "get_self_usage");
 
-        add("bucket PUT", new CreateBucket(), NEW_BUCKET, "create_bucket");
-        add("bucket DELETE", new DeleteBucket(), DELETE_BUCKET);
-        add("bucket HEAD", new HeadBucket(), LIST_BUCKET, "stat_bucket");
+        add("bucket PUT", createBucket, NEW_BUCKET, "create_bucket");
+        add("bucket DELETE", new DeleteBucket(logging), DELETE_BUCKET);
+        add("bucket HEAD", new HeadBucket(gateway.quotas()), LIST_BUCKET, "stat_bucket");
         add("bucket GET", new ListObjects(reactor, heapBytes), LIST_BUCKET, "list_bucket");
         add("bucket GET versions", new ListObjectVersions(), LIST_BUCKET_VERSIONS, "list_bucket");
         add("bucket GET uploads", new ListMultipartUploads(), LIST_BUCKET_MULTIPART_UPLOADS, "list_bucket_multiparts");
@@ -173,37 +202,31 @@ final class Routes {
                 PUT_BUCKET_REQUEST_PAYMENT,
                 "set_request_payment");
         add("bucket GET replication", BucketReplication.DOCUMENT::get, GET_REPLICATION_CONFIGURATION);
-        add(
-                "bucket GET replicationStatus",
-                BucketReplication::status,
-                onTarget(GET_REPLICATION_CONFIGURATION, LIST_BUCKET));
-        add(
-                "bucket PUT replication",
-                BucketReplication::put,
-                onTarget(PUT_REPLICATION_CONFIGURATION, Action.PASS_ROLE));
+        add("bucket GET replicationStatus", replication::status, onTarget(GET_REPLICATION_CONFIGURATION, LIST_BUCKET));
+        add("bucket PUT replication", replication::put, onTarget(PUT_REPLICATION_CONFIGURATION, Action.PASS_ROLE));
         add("bucket DELETE replication", BucketReplication::delete, PUT_REPLICATION_CONFIGURATION);
         UnsupportedBucketFeature accelerate = new UnsupportedBucketFeature("AccelerateConfiguration");
         add("bucket GET accelerate", accelerate::get, GET_ACCELERATE_CONFIGURATION);
         add("bucket PUT accelerate", accelerate::put, PUT_ACCELERATE_CONFIGURATION);
         add("bucket GET logging", BucketLogging::get, GET_BUCKET_LOGGING);
-        add("bucket PUT logging", BucketLogging::put, PUT_BUCKET_LOGGING);
-        add("bucket POST logging", BucketLogging::post, POST_BUCKET_LOGGING);
+        add("bucket PUT logging", logging::put, PUT_BUCKET_LOGGING);
+        add("bucket POST logging", logging::post, POST_BUCKET_LOGGING);
         add("bucket GET website", Website.DOCUMENT::get, GET_BUCKET_WEBSITE);
         add("bucket PUT website", Website.DOCUMENT::put, PUT_BUCKET_WEBSITE, "set_bucket_website");
         add("bucket DELETE website", Website.DOCUMENT::delete, DELETE_BUCKET_WEBSITE);
         add("bucket GET encryption", BucketEncryption.DOCUMENT::get, GET_BUCKET_ENCRYPTION);
-        add("bucket PUT encryption", BucketEncryption::put, PUT_BUCKET_ENCRYPTION);
+        add("bucket PUT encryption", call -> BucketEncryption.put(keys, call), PUT_BUCKET_ENCRYPTION);
         add("bucket DELETE encryption", BucketEncryption.DOCUMENT::delete, PUT_BUCKET_ENCRYPTION);
         document(Cors.DOCUMENT, GET_BUCKET_CORS, PUT_BUCKET_CORS);
         add("bucket GET lifecycle", BucketLifecycle::get, GET_LIFECYCLE_CONFIGURATION);
         add("bucket PUT lifecycle", BucketLifecycle::put, PUT_LIFECYCLE_CONFIGURATION);
         add("bucket DELETE lifecycle", BucketLifecycle::delete, PUT_LIFECYCLE_CONFIGURATION);
         add("bucket GET notification", BucketNotification::get, GET_BUCKET_NOTIFICATION);
-        add("bucket PUT notification", BucketNotification::put, onTarget(PUT_BUCKET_NOTIFICATION, PUBLISH));
+        add("bucket PUT notification", notification::put, onTarget(PUT_BUCKET_NOTIFICATION, PUBLISH));
         add("bucket DELETE notification", BucketNotification::delete, PUT_BUCKET_NOTIFICATION);
         add(
                 "bucket POST delete",
-                new DeleteObjects(),
+                new DeleteObjects(log, gateway.background(), gateway.denials()),
                 afterLookup(DELETE_OBJECT, BYPASS_GOVERNANCE_RETENTION),
                 "multi_object_delete");
 
@@ -220,16 +243,16 @@ final class Routes {
         add("bucket PUT ownershipControls", OwnershipControls::put, PUT_BUCKET_OWNERSHIP_CONTROLS);
         add("bucket DELETE ownershipControls", OwnershipControls::delete, PUT_BUCKET_OWNERSHIP_CONTROLS);
 
-        add("object GET", new GetObject(), DOWNLOAD);
-        add("object HEAD", new GetObject(), DOWNLOAD, "get_obj");
-        add("object PUT", new PutObject(), UPLOAD);
-        add("object PUT copy", new CopyObject(), COPY, "copy_obj");
+        add("object GET", getObject, DOWNLOAD);
+        add("object HEAD", getObject, DOWNLOAD, "get_obj");
+        add("object PUT", new PutObject(keys), UPLOAD);
+        add("object PUT copy", new CopyObject(keys), COPY, "copy_obj");
         add("object DELETE", new DeleteObject(), onTarget(DELETE_OBJECT, BYPASS_GOVERNANCE_RETENTION));
 
         add("object GET acl", AclOperations::getOfObject, GET_OBJECT_ACL);
         add("object PUT acl", AclOperations::putOfObject, PUT_OBJECT_ACL);
 
-        add("object GET attributes", new GetObjectAttributes(), onTarget(GET_OBJECT_ATTRIBUTES, KMS_DECRYPT));
+        add("object GET attributes", new GetObjectAttributes(keys), onTarget(GET_OBJECT_ATTRIBUTES, KMS_DECRYPT));
         add("object GET tagging", ObjectTagging::get, GET_OBJECT_TAGGING);
         add("object PUT tagging", ObjectTagging.PUT, PUT_OBJECT_TAGGING);
         add("object DELETE tagging", ObjectTagging::delete, DELETE_OBJECT_TAGGING);
@@ -239,18 +262,18 @@ final class Routes {
         add("object PUT legal-hold", LegalHold.PUT, PUT_OBJECT_LEGAL_HOLD);
         add("object POST restore", new RestoreObject(), Action.RESTORE_OBJECT, "restore_obj");
 
-        add("object POST uploads", new CreateMultipartUpload(), UPLOAD, "init_multipart");
+        add("object POST uploads", new CreateMultipartUpload(keys), UPLOAD, "init_multipart");
         add(
                 "object PUT uploadId",
-                new UploadPart(),
+                new UploadPart(keys),
                 onTarget(PUT_OBJECT, KMS_GENERATE_DATA_KEY, KMS_DECRYPT),
                 "put_obj");
         add(
                 "object PUT uploadId+copy",
-                new UploadPartCopy(),
+                new UploadPartCopy(keys),
                 onTarget(PUT_OBJECT, GET_OBJECT, KMS_GENERATE_DATA_KEY, KMS_DECRYPT),
                 "put_obj");
-        add("object POST uploadId", new CompleteMultipartUpload(), PUT_OBJECT, "complete_multipart");
+        add("object POST uploadId", new CompleteMultipartUpload(keys), PUT_OBJECT, "complete_multipart");
         add("object DELETE uploadId", new AbortMultipartUpload(), ABORT_MULTIPART_UPLOAD, "abort_multipart");
         add(
                 "object GET uploadId",

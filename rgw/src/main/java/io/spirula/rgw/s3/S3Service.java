@@ -1,5 +1,6 @@
 package io.spirula.rgw.s3;
 
+import io.spirula.common.env.Clock;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.http.message.Response;
 import io.spirula.common.metrics.PerfCounters;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * {@link RequestPipelines}.
  */
 public final class S3Service {
-    private final GatewayStorageLayer gateway;
+    private final Clock clock;
     private final RequestTargetParser targetParser;
     private final Authorizer access;
     private final CallerResolver callers;
@@ -45,6 +46,7 @@ public final class S3Service {
     private final EndpointCheck endpoints;
     private final AccessLog log;
     private final RequestCounters counters;
+    private final RequestMeters meters;
     private final ErrorResponses errors;
     private final RequestPipelines pipelines;
 
@@ -100,33 +102,59 @@ public final class S3Service {
             @Nullable S3Service main) {
         this.endpoints = endpoints;
         this.replicated = replicated;
-        AdmissionControl admission =
-                new AdmissionControl(reactor, gateway.tenants(), gateway.heapBytes(), gateway.hasLocalStore());
+        AdmissionControl admission = new AdmissionControl(
+                reactor, gateway.tenants(), gateway.heapBytes(), gateway.store().isLocal());
         this.issuers = main == null ? new IssuerCache(options.webIdentity(), gateway.clock()) : main.issuers;
         WebIdentityAction webIdentity = new WebIdentityAction(issuers, reactor, options.userDefaults()::newUser);
-        Routes routes = new Routes(reactor, options.apis(), webIdentity, endpoints, gateway.heapBytes());
+
         this.options = options;
         Cors cors = new Cors(options.corsOrigins());
         this.limiter = main == null ? new RateLimiter(gateway.clock()) : main.limiter;
-        AdminApi admin = new AdminApi(new UserAdmin(gateway, options.userDefaults()), options.adminEntry(), replicated);
-        this.gateway = gateway;
-        this.requestIds = new SplittableRandom(HexFormat.fromHexDigitsToLong(gateway.uniqueName(), 0, 16));
+        AdminApi admin = new AdminApi(
+                new UserAdmin(gateway.metadata(), gateway.storage(), gateway.ids(), options.userDefaults()),
+                options.adminEntry(),
+                replicated,
+                gateway.keys(),
+                gateway.usageLog());
+        this.clock = gateway.clock();
+        this.requestIds =
+                new SplittableRandom(HexFormat.fromHexDigitsToLong(gateway.ids().unique(), 0, 16));
         this.targetParser = targetParser;
         this.access = main == null ? new Authorizer() : main.access;
         this.callers = main == null
-                ? new CallerResolver(gateway, options.webIdentity().operator())
-                : main.callers.onReactor(gateway);
-        this.log = new AccessLog(
-                main == null
-                        ? new LogObjectWriter(gateway, access)
-                        : main.log.objects().onReactor(gateway));
+                ? new CallerResolver(
+                        gateway.metadata(), gateway.ids(), options.webIdentity().operator())
+                : main.callers.onReactor(gateway.metadata(), gateway.ids());
+        var logObjects = new LogObjectWriter(
+                gateway.metadata(), gateway.storage(), gateway.keys(), gateway.ids(), gateway.background(), access);
+        this.log = new AccessLog(main == null ? logObjects : logObjects.withHistoryOf(main.log.objects()));
         this.counters = main == null ? new RequestCounters(gateway::backgroundFailures) : main.counters;
+        this.meters = new RequestMeters(
+                clock,
+                limiter,
+                gateway.metadata().global(),
+                counters,
+                gateway.tenants(),
+                gateway.denials(),
+                gateway.usageLog());
+        Routes routes = new Routes(gateway, reactor, options.apis(), webIdentity, endpoints, log);
         this.errors = new ErrorResponses(targetParser, admin);
         this.pipelines = new RequestPipelines(
-                new AuthenticationStages(gateway, authenticator, targetParser, cors, options),
-                new ContextStages(gateway, reactor, targetParser, admission, callers, access, routes),
-                new ResponseStages(cors, log, errors),
-                new OperationStages(gateway, targetParser),
+                new AuthenticationStages(
+                        gateway.users(), gateway.buckets(), authenticator, targetParser, cors, options),
+                new ContextStages(
+                        gateway.metadata(),
+                        gateway.storage(),
+                        gateway.ids(),
+                        reactor,
+                        targetParser,
+                        admission,
+                        callers,
+                        access,
+                        routes),
+                new ResponseStages(cors, log, errors, gateway.background()),
+                new OperationStages(
+                        gateway.buckets(), gateway.metadata().multisite(), gateway.storeErrors(), targetParser),
                 admin);
     }
 
@@ -145,19 +173,19 @@ public final class S3Service {
         Request request = options.proxy().original(received);
         String id = requestId();
         request.headers().set(NotificationEventResolver.REQUEST_ID, id);
-        RequestUsageMeter meter = new RequestUsageMeter(request, gateway, limiter, options, counters);
+        RequestUsageMeter meter = new RequestUsageMeter(request, meters, options);
         return FutureFailures.attempt(() -> pipelines.run(new Exchange(meter.counted(), meter)))
                 .exceptionally(error -> errors.of(request, id, meter.failed(error)))
                 .thenApply(meter::finish)
                 .thenApply(response -> (response.headers().has("x-amz-request-id")
                                 ? response
                                 : response.with("x-amz-request-id", id))
-                        .with("date", HttpTime.format(gateway.clock().now())));
+                        .with("date", HttpTime.format(clock.now())));
     }
 
     /** Returns a new request ID in the format of radosgw. */
     private String requestId() {
-        String time = HexFormat.of().toHexDigits(gateway.clock().now().getEpochSecond(), 10);
+        String time = HexFormat.of().toHexDigits(clock.now().getEpochSecond(), 10);
         String unique = HexFormat.of().toHexDigits(requestIds.nextLong(), 5)
                 + HexFormat.of().toHexDigits(requestIds.nextLong());
         return "tx" + unique + "-" + time + "-1-default";

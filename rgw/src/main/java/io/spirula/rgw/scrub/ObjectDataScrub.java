@@ -3,6 +3,7 @@ package io.spirula.rgw.scrub;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Clock;
 import io.spirula.common.env.ClockGuard;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.stream.AsyncLoop;
@@ -10,8 +11,9 @@ import io.spirula.common.stream.LoopStep;
 import io.spirula.rgw.scrub.StoredDataReader.Outcome;
 import io.spirula.rgw.scrub.StoredDataReader.Range;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.BucketRegistry;
 import io.spirula.rgw.storage.NamedDocumentStore;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.Table;
@@ -59,22 +61,30 @@ public final class ObjectDataScrub {
         }
     }
 
-    private final GatewayStorageLayer gateway;
+    private final BucketRegistry buckets;
+    private final ObjectStorage storage;
+    private final Clock clock;
     private final Reactor reactor;
     private final Function<String, CompletableFuture<?>> report;
 
     /** Creates the background scrub of a gateway. {@code report} gets one line for each damaged version. */
     public ObjectDataScrub(
-            GatewayStorageLayer gateway, Reactor reactor, Function<String, CompletableFuture<?>> report) {
-        this.gateway = gateway;
+            BucketRegistry buckets,
+            ObjectStorage storage,
+            Clock clock,
+            Reactor reactor,
+            Function<String, CompletableFuture<?>> report) {
+        this.buckets = buckets;
+        this.storage = storage;
+        this.clock = clock;
         this.reactor = reactor;
         this.report = report;
     }
 
     /** Scrubs a whole bucket without pauses. {@code report} gets one line for each damaged version. */
-    public static CompletableFuture<Void> now(GatewayStorageLayer gateway, Bucket bucket, Consumer<String> report) {
-        StoredDataReader reader = new StoredDataReader(gateway, bucket);
-        Table table = gateway.store().table(bucket.table());
+    public static CompletableFuture<Void> now(ObjectStorage storage, Bucket bucket, Consumer<String> report) {
+        StoredDataReader reader = new StoredDataReader(storage, bucket);
+        Table table = storage.store().table(bucket.table());
         Function<Table.Entry, CompletableFuture<?>> scrub =
                 entry -> damage(bucket, entry, reader::read).thenAccept(line -> line.ifPresent(report));
         return AsyncLoop.each(
@@ -84,19 +94,19 @@ public final class ObjectDataScrub {
 
     /** Scrubs the buckets that were created, or last scrubbed, a week ago. Leaves the disk idle most of the time. */
     public CompletableFuture<Void> runIfDue() {
-        return gateway.buckets().each(bucket -> AsyncLoop.whileTrue(() -> scrubNextPage(bucket)));
+        return buckets.each(bucket -> AsyncLoop.whileTrue(() -> scrubNextPage(bucket)));
     }
 
     /** Returns false if the bucket's scrub is not due. */
     private CompletableFuture<Boolean> scrubNextPage(Bucket bucket) {
-        NamedDocumentStore settings = gateway.settings(bucket);
+        NamedDocumentStore settings = storage.settings(bucket);
         return settings.find(KIND, POSITION).thenCompose(stored -> {
             Position at = stored == null ? Position.startAt(bucket.created().plus(INTERVAL)) : Position.parse(stored);
-            if (ClockGuard.isPending(at.due, INTERVAL, gateway.clock().steadyNow())) {
+            if (ClockGuard.isPending(at.due, INTERVAL, clock.steadyNow())) {
                 return completedFuture(false);
             }
             return at.next
-                    .scan(gateway.store().table(bucket.table()), PAGE)
+                    .scan(storage.store().table(bucket.table()), PAGE)
                     .thenCompose(page -> AsyncLoop.each(page.entries(), entry -> scrub(bucket, entry))
                             .thenApply(x -> after(at, at.next.after(page))))
                     .thenCompose(next -> settings.replace(KIND, POSITION, stored, next.text()));
@@ -109,11 +119,11 @@ public final class ObjectDataScrub {
         }
         return at.next.section() == TableSection.CURRENT
                 ? new Position(at.due, ScanPosition.start(TableSection.VERSION))
-                : Position.startAt(gateway.clock().steadyNow().plus(INTERVAL));
+                : Position.startAt(clock.steadyNow().plus(INTERVAL));
     }
 
     private CompletableFuture<?> scrub(Bucket bucket, Table.Entry entry) {
-        StoredDataReader reader = new StoredDataReader(gateway, bucket);
+        StoredDataReader reader = new StoredDataReader(storage, bucket);
         Function<Range, CompletableFuture<Outcome>> paced = range -> {
             long start = reactor.clock().nanoTime();
             return reader.read(range)

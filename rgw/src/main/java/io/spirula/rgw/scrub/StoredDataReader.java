@@ -9,7 +9,7 @@ import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.storage.BlobRef;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketIndexEntry;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.UploadedPart;
 import io.spirula.rgw.store.BlobStore;
@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.zip.CRC32C;
 
 /** Reads the data of a bucket's object versions as it is stored, so that encrypted objects need no key. */
-public record StoredDataReader(GatewayStorageLayer gateway, Bucket bucket) {
+public record StoredDataReader(ObjectStorage storage, Bucket bucket) {
     /** The size of the ranges in which the data is read. */
     public static final int RANGE_BYTES = BlobStore.PIECE_BYTES;
 
@@ -62,7 +62,7 @@ public record StoredDataReader(GatewayStorageLayer gateway, Bucket bucket) {
     }
 
     private CompletableFuture<Outcome> attempt(Range range) {
-        return gateway.objects(bucket)
+        return storage.objects(bucket)
                 .find(range.key, range.id)
                 .thenCompose(version -> version == null || !version.order().equals(range.order)
                         ? completedFuture(Outcome.GONE)
@@ -83,7 +83,7 @@ public record StoredDataReader(GatewayStorageLayer gateway, Bucket bucket) {
                                         .map(UploadedPart::blob)
                                         .toList()));
             case INLINE, PACKED ->
-                gateway.objects(bucket).smallBody(range.key, version).thenApply(data -> {
+                storage.objects(bucket).smallBody(range.key, version).thenApply(data -> {
                     CRC32C crc = new CRC32C();
                     crc.update(data.asReadOnlyBuffer());
                     return new Outcome(true, crc.getValue(), false, "");
@@ -92,7 +92,7 @@ public record StoredDataReader(GatewayStorageLayer gateway, Bucket bucket) {
     }
 
     private CompletableFuture<Bytes> body(Range range) {
-        return gateway.store()
+        return storage.store()
                 .table(bucket.table())
                 .find(range.key, BucketIndexEntry.body(range.id), value -> value)
                 .thenApply(value -> {
@@ -122,7 +122,7 @@ public record StoredDataReader(GatewayStorageLayer gateway, Bucket bucket) {
     }
 
     private CompletableFuture<Void> add(Read read, CRC32C crc) {
-        return gateway.store()
+        return storage.store()
                 .blobs(read.blob.place())
                 .read(read.blob.id(), read.piece, read.offset, read.length)
                 .thenAccept(data -> {

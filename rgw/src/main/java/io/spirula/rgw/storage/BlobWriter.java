@@ -39,7 +39,7 @@ final class BlobWriter {
     /** The largest object whose data is stored inline in the bucket index. */
     static final int INLINE_BYTES = 16 << 10;
 
-    private static final long MAX_BYTES = GatewayStorageLayer.MAX_PUT_BYTES;
+    private static final long MAX_BYTES = ObjectStorage.MAX_PUT_BYTES;
     /** The maximum number of piece writes in flight per upload, if the memory budget allows them. */
     private static final int WINDOW = 4;
 

@@ -70,7 +70,7 @@ public final class BucketObjects {
     }
 
     /**
-     * @param packRoom is {@link GatewayStorageLayer#awaitPackRoom}
+     * @param packRoom is {@link PackAdmission#awaitRoom}
      * @param sender the requesting user, if already loaded; the quota check uses it instead of reading the bucket's
      *     owner again
      */

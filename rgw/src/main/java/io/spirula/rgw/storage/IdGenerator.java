@@ -5,13 +5,20 @@ import io.spirula.rgw.backtrace.BlobOwner;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.util.HexFormat;
+import java.util.Locale;
 import java.util.random.RandomGenerator;
 
-/** Generates the ids of buckets, blobs and uploads, and the sort keys of object versions. */
-record IdGenerator(Clock clock, RandomGenerator random) {
+/** Generates unique names, key pairs and the sort keys of object versions from the gateway's time and randomness. */
+public record IdGenerator(Clock clock, RandomGenerator random) {
     /** Returns 32 random hexadecimal digits. */
-    String unique() {
+    public String unique() {
         return hex(random.nextLong()) + hex(random.nextLong());
+    }
+
+    /** Returns a new, active S3 key pair with a random access key of 20 characters and a secret key of 40. */
+    public User.AccessKey newAccessKey() {
+        String access = unique().substring(0, 20).toUpperCase(Locale.ROOT);
+        return new User.AccessKey(access, (unique() + unique()).substring(0, 40), "", true);
     }
 
     /** Returns the id of a new blob of a bucket. */

@@ -33,7 +33,7 @@ public interface MultisiteCallbacks {
 
     /** Adds a mark for the bucket's replication target, if it has one, to a change. Any reactor may call this. */
     default void markForTarget(
-            GatewayStorageLayer gateway,
+            IdGenerator ids,
             Bucket bucket,
             ObjectChangeObserver.ObjectChangeKind kind,
             ObjectVersion version,
@@ -70,7 +70,7 @@ public interface MultisiteCallbacks {
 
     /** Returns the zone group that holds a bucket's objects. */
     default BucketLocation location(Bucket bucket) {
-        return new BucketLocation(GatewayStorageLayer.REGION, null);
+        return new BucketLocation(MultisiteLink.REGION, null);
     }
 
     /**

@@ -91,7 +91,7 @@ record CrossZoneDataComparison(
         List<Range> ranges = batch.stream().map(PendingRange::range).toList();
         return zones.link(zone)
                 .call(ZoneRpc.CHECKSUMS, new ZoneRpc.ChecksumsRequest(ZoneRpc.BucketName.of(bucket), ranges))
-                .thenAcceptBoth(read(new StoredDataReader(zones.gateway(), bucket), ranges), (answer, own) -> {
+                .thenAcceptBoth(read(new StoredDataReader(zones.storage(), bucket), ranges), (answer, own) -> {
                     for (int i = 0; i < batch.size(); i++) {
                         if (continues(
                                 ranges.get(i), own.get(i), answer.outcomes().get(i))) {

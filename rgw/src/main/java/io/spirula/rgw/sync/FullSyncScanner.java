@@ -149,7 +149,7 @@ final class FullSyncScanner {
     }
 
     private CompletableFuture<Long> completeMs(Bucket bucket, String ofZone) {
-        NamedDocumentStore settings = zones.gateway().settings(bucket);
+        NamedDocumentStore settings = zones.storage().settings(bucket);
         return settings.find(KIND, ofZone)
                 .thenApply(FullSyncScanner::parse)
                 .thenApply(read -> read == null ? 0 : read.completeMs);
@@ -160,7 +160,7 @@ final class FullSyncScanner {
     }
 
     private CompletableFuture<Void> comparePages(Bucket bucket) {
-        NamedDocumentStore settings = zones.gateway().settings(bucket);
+        NamedDocumentStore settings = zones.storage().settings(bucket);
         return AsyncLoop.follow(
                 0,
                 pages -> settings.find(KIND, zone).thenCompose(stored -> {

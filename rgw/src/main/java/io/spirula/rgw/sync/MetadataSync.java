@@ -11,7 +11,7 @@ import io.spirula.rgw.keyring.KeySet;
 import io.spirula.rgw.repair.MissingIndexSearch;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketRegistry;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.ScanPosition;
@@ -50,7 +50,7 @@ final class MetadataSync {
     private static final int PARALLEL = 16;
     private static final int MAX_ATTEMPTS = 3;
     private static final Bytes SETTINGS = Bytes.of("setting.");
-    private static final Bytes GLOBAL = Bytes.of("setting." + GatewayStorageLayer.GLOBAL);
+    private static final Bytes GLOBAL = Bytes.of("setting." + GatewayMetadata.GLOBAL);
 
     /**
      * The start positions of the kinds of metadata to sync. They are ordered so that a record, such as a user, is
@@ -83,8 +83,8 @@ final class MetadataSync {
 
     MetadataSync(RealmView zones) {
         this.zones = zones;
-        this.root = zones.gateway().root();
-        this.uncached = zones.gateway().uncachedRoot();
+        this.root = zones.metadata().root();
+        this.uncached = zones.metadata().uncachedRoot();
     }
 
     /**
@@ -178,14 +178,15 @@ final class MetadataSync {
                 }
             });
         }
-        StoreRepair driver = zones.gateway().store().repair().orElse(null);
+        StoreRepair driver = zones.storage().store().repair().orElse(null);
         if (driver == null || added.isEmpty()) {
             return CompletableFuture.allOf();
         }
         return zones.store()
                 .find(ZoneConfigStore.COPIED, String.class)
                 .thenCompose(period -> period == null || period.isEmpty()
-                        ? new MissingIndexSearch(zones.gateway(), driver).markLost(added)
+                        ? new MissingIndexSearch(zones.metadata().multisite(), zones.storage(), zones.ids(), driver)
+                                .markLost(added)
                         : CompletableFuture.allOf());
     }
 
@@ -197,7 +198,7 @@ final class MetadataSync {
 
     /** Saves a master key that a change replaces or removes in the ring, because objects here may need it. */
     private CompletableFuture<KeySet> keepMasterKey(RowCompareAndSet change) {
-        KeyRing ring = zones.gateway().keyRing();
+        KeyRing ring = zones.metadata().keyRing();
         Optional<Bytes> old = change.expected().getOrDefault(KeyRing.MASTER_KEY, Optional.empty());
         return change.row().equals(KeyRing.MASTER_KEY_ROW)
                         && old.isPresent()

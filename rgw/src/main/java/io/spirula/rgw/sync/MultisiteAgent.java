@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Clock;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.http.message.Response;
 import io.spirula.common.stream.AsyncLoop;
@@ -15,11 +16,15 @@ import io.spirula.rgw.rotation.KeyRingUpkeep;
 import io.spirula.rgw.rotation.KeyRotation;
 import io.spirula.rgw.rotation.KeyZone;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.MultisiteCallbacks;
+import io.spirula.rgw.storage.MultisiteLink;
 import io.spirula.rgw.storage.ObjectChangeObserver;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.store.RowCompareAndSet;
+import io.spirula.rgw.stream.BackgroundTasks;
 import io.spirula.rgw.sync.replica.SyncLogEntry;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
@@ -80,29 +85,31 @@ public final class MultisiteAgent implements MultisiteCallbacks, AutoCloseable {
     private volatile @Nullable SyncStatus status;
     private long statusSinceNanos;
 
-    private MultisiteAgent(GatewayStorageLayer gateway, Reactor reactor, ZoneTransport transport, SyncLimits limits) {
+    MultisiteAgent(
+            GatewayMetadata gatewayMetadata,
+            ObjectStorage storage,
+            IdGenerator ids,
+            BackgroundTasks background,
+            Reactor reactor,
+            ZoneTransport transport,
+            SyncLimits limits) {
         this.limits = limits;
-        zones = new RealmView(gateway, reactor, transport, this::send);
+        zones = new RealmView(gatewayMetadata, storage, ids, background, reactor, transport, this::send);
         metadata = new MetadataSync(zones);
         service = new SyncRpcServer(zones, metadata);
-        tasks = new SyncTaskRunner(reactor, gateway.background());
+        tasks = new SyncTaskRunner(reactor, background);
         keyUpkeep = new KeyRingUpkeep(
-                gateway,
+                gatewayMetadata,
+                storage,
+                ids.clock(),
                 reactor,
                 () -> zones.refresh().thenApply(now -> now.isMaster() && !now.isJoining() ? keyZones() : List.of()));
     }
 
-    /**
-     * Reads the zone's period. From then on the gateway logs its changes of objects, and forwards those of the
-     * metadata.
-     *
-     * @param reactor the reactor on which the gateway's store completes its futures
-     */
-    public static CompletableFuture<MultisiteAgent> open(
-            GatewayStorageLayer gateway, Reactor reactor, ZoneTransport transport, SyncLimits limits) {
-        MultisiteAgent site = new MultisiteAgent(gateway, reactor, transport, limits);
-        gateway.replicate(site);
-        return site.zones.refresh().thenApply(x -> site);
+    /** Takes part in the gateway's operations from now on, and reads the zone's period. */
+    CompletableFuture<?> connect() {
+        zones.metadata().multisite().connect(this);
+        return zones.refresh();
     }
 
     /**
@@ -110,7 +117,7 @@ public final class MultisiteAgent implements MultisiteCallbacks, AutoCloseable {
      * leave that work to the gateways.
      */
     public void start() {
-        name = zones.gateway().uniqueName();
+        name = zones.ids().unique();
         CompletableFuture<Duration> idle = completedFuture(SyncTaskRunner.PAUSE);
         tasks.repeat(
                 "read the period",
@@ -120,8 +127,8 @@ public final class MultisiteAgent implements MultisiteCallbacks, AutoCloseable {
         tasks.repeat("count the logs", POLL, () -> isWorker ? count() : idle);
     }
 
-    public GatewayStorageLayer gateway() {
-        return zones.gateway();
+    public Clock clock() {
+        return zones.ids().clock();
     }
 
     /** Returns the reactor on which the gateway's store completes its futures. */
@@ -149,7 +156,8 @@ public final class MultisiteAgent implements MultisiteCallbacks, AutoCloseable {
 
     /** Returns all zones of the realm for the work on their key rings, this one first. */
     public List<KeyZone> keyZones() {
-        KeyZone own = new KeyZone.Local(zones.nameOf(membership().self().id()), gateway());
+        KeyZone own =
+                new KeyZone.Local(zones.nameOf(membership().self().id()), zones.metadata(), zones.storage(), clock());
         return Stream.concat(Stream.of(own), zones.peers().stream().map(id -> new PeerKeyZone(zones, id)))
                 .toList();
     }
@@ -159,7 +167,7 @@ public final class MultisiteAgent implements MultisiteCallbacks, AutoCloseable {
         if (membership().isJoining()) {
             throw new SyncException("this cluster is about to join a realm, whose keys it will get");
         }
-        return new KeyRotation(gateway().keyRing(), keyZones(), reactor(), out);
+        return new KeyRotation(zones.metadata().keyRing(), keyZones(), reactor(), out);
     }
 
     public KeyRingUpkeep keyUpkeep() {
@@ -219,13 +227,13 @@ public final class MultisiteAgent implements MultisiteCallbacks, AutoCloseable {
 
     @Override
     public void markForTarget(
-            GatewayStorageLayer gateway,
+            IdGenerator ids,
             Bucket bucket,
             ObjectChangeObserver.ObjectChangeKind kind,
             ObjectVersion version,
             RowCompareAndSet change) {
         if (bucket.document(ReplicationConfiguration.DOCUMENT) != null && sendsToTarget(bucket)) {
-            new ReplicationLog(gateway, bucket).mark(kind, version, change);
+            ReplicationLog.mark(ids, bucket, kind, version, change);
         }
     }
 
@@ -314,7 +322,7 @@ public final class MultisiteAgent implements MultisiteCallbacks, AutoCloseable {
         Period.ZoneGroup own = membership.group();
         // A zone that has been removed from the period still serves the objects that it has.
         if (own.id().isEmpty()) {
-            return new BucketLocation(GatewayStorageLayer.REGION, null);
+            return new BucketLocation(MultisiteLink.REGION, null);
         }
         return home.id().isEmpty()
                 ? BucketLocation.UNKNOWN

@@ -8,7 +8,6 @@ import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.repair.MissingIndexSearch;
 import io.spirula.rgw.repair.RepairProgress;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.StoreException;
@@ -74,7 +73,7 @@ record OrphanBucketRescue(RealmView zones) {
 
     private CompletableFuture<Boolean> drop(Bucket orphan) {
         return rebuildIfLost(orphan)
-                .thenCompose(x -> zones.gateway().store().table(orphan.table()).seal(TableSection.CURRENT))
+                .thenCompose(x -> zones.storage().store().table(orphan.table()).seal(TableSection.CURRENT))
                 .exceptionallyCompose(FutureFailures.orElse(StoreException.TableOrBlobNotFound.class, true))
                 .thenCompose(empty -> empty
                         ? zones.buckets().release(orphan, true)
@@ -85,13 +84,15 @@ record OrphanBucketRescue(RealmView zones) {
 
     /** Rebuilds the lost shards of an orphan's index, which no administrator can name in a command. */
     private CompletableFuture<Void> rebuildIfLost(Bucket orphan) {
-        GatewayStorageLayer gateway = zones.gateway();
         RepairProgress progress = new RepairProgress(
-                gateway.clock(),
+                zones.ids().clock(),
                 line -> LOG.warn("rebuilding the index of the former bucket {}: {}", orphan.name(), line));
-        return gateway.store()
+        return zones.storage()
+                .store()
                 .repair()
-                .map(driver -> new MissingIndexSearch(gateway, driver).rebuildIfLost(orphan, progress))
+                .map(driver -> new MissingIndexSearch(
+                                zones.metadata().multisite(), zones.storage(), zones.ids(), driver)
+                        .rebuildIfLost(orphan, progress))
                 .orElseGet(CompletableFuture::allOf);
     }
 
@@ -127,7 +128,7 @@ record OrphanBucketRescue(RealmView zones) {
      * older ones current.
      */
     private CompletableFuture<Void> move(Bucket orphan, Bucket successor) {
-        BucketReplica from = new BucketReplica(zones.gateway(), orphan, NOBODY);
+        BucketReplica from = new BucketReplica(zones.metadata(), zones.storage(), zones.ids(), orphan, NOBODY);
         BucketReplica to = zones.replica(successor);
         return AsyncLoop.whileTrue(() -> from.items(ScanPosition.start(TableSection.CURRENT))
                 .thenCompose(page -> AsyncLoop.each(page.entries(), PARALLEL, item -> move(from, to, item))

@@ -178,7 +178,7 @@ public final class PeriodAdmin {
             // All zones must get the key for SSE-S3 before they use it, or a new master could make another one.
             return advance(draft)
                     .thenCompose(period -> store.put(ZoneConfigStore.COPIED, period.id())
-                            .thenCompose(x -> zones.gateway().keyRing().primary(KeyPurpose.SSE))
+                            .thenCompose(x -> zones.metadata().keyRing().primary(KeyPurpose.SSE))
                             .thenApply(x -> period));
         });
     }
@@ -204,7 +204,7 @@ public final class PeriodAdmin {
             return hasBuckets()
                     .thenCompose(has -> has
                             ? failedFuture(new SyncException(HAS_BUCKETS))
-                            : zones.gateway().keyRing().reset());
+                            : zones.metadata().keyRing().reset());
         });
     }
 
@@ -247,7 +247,7 @@ public final class PeriodAdmin {
 
     /** Returns an id for a realm, a zone group, a zone or a period, in the form that Ceph gives them. */
     public String newId() {
-        return zones.gateway().uniqueName().replaceFirst("(.{8})(.{4})(.{4})(.{4})", "$1-$2-$3-$4-");
+        return zones.ids().unique().replaceFirst("(.{8})(.{4})(.{4})(.{4})", "$1-$2-$3-$4-");
     }
 
     /**
@@ -285,7 +285,7 @@ public final class PeriodAdmin {
         if (!zones.membership().period().realmId().isEmpty()) {
             return CompletableFuture.allOf();
         }
-        return zones.gateway().users().list("", 3).thenAccept(users -> {
+        return zones.metadata().users().list("", 3).thenAccept(users -> {
             for (User user : users) {
                 if (!user.id().equals(User.FIRST) && user.key(key.accessKey()) == null) {
                     throw new SyncException("this cluster has users, such as " + user.id()

@@ -8,7 +8,9 @@ import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.rotation.KeyZone;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketRegistry;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.stream.BackgroundTasks;
 import io.spirula.rgw.sync.replica.BucketReplica;
 import io.spirula.rgw.sync.replica.ReplicationTargets;
@@ -26,7 +28,10 @@ import java.util.function.BiConsumer;
 
 /** This zone's view of its realm: the other zones, the links to them, and which objects flow where. */
 final class RealmView implements ReplicationTargets {
-    private final GatewayStorageLayer gateway;
+    private final GatewayMetadata metadata;
+    private final ObjectStorage storage;
+    private final IdGenerator ids;
+    private final BackgroundTasks backgroundTasks;
     private final Reactor reactor;
     private final ZoneTransport transport;
     private final ZoneConfigStore store;
@@ -42,23 +47,41 @@ final class RealmView implements ReplicationTargets {
      * @param marked is called with each new sync log entry once it is durable
      */
     RealmView(
-            GatewayStorageLayer gateway,
+            GatewayMetadata metadata,
+            ObjectStorage storage,
+            IdGenerator ids,
+            BackgroundTasks backgroundTasks,
             Reactor reactor,
             ZoneTransport transport,
             BiConsumer<Bucket, SyncLogEntry> marked) {
-        this.gateway = gateway;
+        this.metadata = metadata;
+        this.storage = storage;
+        this.ids = ids;
+        this.backgroundTasks = backgroundTasks;
         this.reactor = reactor;
         this.transport = transport;
         this.marked = marked;
-        this.store = new ZoneConfigStore(gateway.uncachedRoot());
+        this.store = new ZoneConfigStore(metadata.uncachedRoot());
     }
 
-    GatewayStorageLayer gateway() {
-        return gateway;
+    GatewayMetadata metadata() {
+        return metadata;
+    }
+
+    ObjectStorage storage() {
+        return storage;
+    }
+
+    IdGenerator ids() {
+        return ids;
+    }
+
+    BackgroundTasks backgroundTasks() {
+        return backgroundTasks;
     }
 
     BucketRegistry buckets() {
-        return gateway.buckets();
+        return metadata.buckets();
     }
 
     Reactor reactor() {
@@ -92,7 +115,7 @@ final class RealmView implements ReplicationTargets {
     }
 
     long nowMs() {
-        return gateway.clock().now().toEpochMilli();
+        return ids.clock().now().toEpochMilli();
     }
 
     long nanoTime() {
@@ -105,7 +128,7 @@ final class RealmView implements ReplicationTargets {
     }
 
     BackgroundTasks background() {
-        return gateway().background();
+        return backgroundTasks();
     }
 
     /** Reloads the current period and this zone's identity from the store. */
@@ -152,11 +175,11 @@ final class RealmView implements ReplicationTargets {
 
     /** Merges this zone's key ring and the master zone's. */
     CompletableFuture<KeyZone.RingState> exchangeKeys() {
-        return new PeerKeyZone(this, membership.period().master()).exchangeWith(gateway.keyRing());
+        return new PeerKeyZone(this, membership.period().master()).exchangeWith(metadata.keyRing());
     }
 
     BucketReplica replica(Bucket bucket) {
-        return new BucketReplica(gateway, bucket, this);
+        return new BucketReplica(metadata, storage, ids, bucket, this);
     }
 
     /** Returns the prefixes of a bucket's keys that this zone sends to another one. */

@@ -164,7 +164,7 @@ final class SyncBacklogCounter {
                         ? CompletableFuture.completedFuture(false)
                         : zones.buckets().wasRevived(bucket))
                 .thenCompose(revived ->
-                        revived ? zones.gateway().store().createTable(bucket.table()) : CompletableFuture.allOf());
+                        revived ? zones.storage().store().createTable(bucket.table()) : CompletableFuture.allOf());
     }
 
     private <T> T noteLag(Summarized<T> page) {

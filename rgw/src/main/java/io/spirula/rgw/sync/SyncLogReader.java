@@ -97,7 +97,7 @@ final class SyncLogReader {
 
     /** Passes sync log entries to the outbox, grouped by object version, so that each version is sent once. */
     private void add(Bucket bucket, List<SyncLogEntry> marks) {
-        Instant now = zones.gateway().clock().now();
+        Instant now = zones.ids().clock().now();
         List<SyncLogEntry> same = new ArrayList<>();
         for (SyncLogEntry mark : marks) {
             if (!mark.zone().equals(zone)

@@ -90,7 +90,8 @@ final class SyncRpcServer {
                         .thenCompose(x -> metadata.commitForwarded(change)));
         serve(ZoneRpc.GENERATION, (sender, nothing) -> asMaster(sender).thenCompose(x -> metadata.generation()));
         serve(ZoneRpc.METADATA, (sender, range) -> asMaster(sender).thenCompose(x -> metadata.page(range)));
-        KeyZone own = new KeyZone.Local("", zones.gateway());
+        KeyZone own = new KeyZone.Local(
+                "", zones.metadata(), zones.storage(), zones.ids().clock());
         // A zone that has just been removed must not get the keys of the rotation that follows.
         serve(
                 ZoneRpc.KEYS,
@@ -116,7 +117,7 @@ final class SyncRpcServer {
                 (sender, wanted) -> asPeer(sender)
                         .thenCompose(x -> require(wanted.bucket()))
                         .thenCompose(bucket -> CrossZoneDataComparison.read(
-                                new StoredDataReader(zones.gateway(), bucket), wanted.ranges()))
+                                new StoredDataReader(zones.storage(), bucket), wanted.ranges()))
                         .thenApply(ZoneRpc.ChecksumsResponse::new));
         serve(
                 ZoneRpc.CONTENTS,
@@ -143,7 +144,7 @@ final class SyncRpcServer {
         if (envelope == null || envelope.length() > ZoneTransport.MAX_BYTES) {
             return completedFuture(text(400, "this path is for the gateways of other zones"));
         }
-        return zones.gateway()
+        return zones.metadata()
                 .users()
                 .findByKey(envelope.accessKey())
                 .thenCompose(user -> {
@@ -186,7 +187,7 @@ final class SyncRpcServer {
         return Response.of(
                 status,
                 "application/octet-stream",
-                envelope.sealResponse(secret, zones.gateway().uniqueName(), answer));
+                envelope.sealResponse(secret, zones.ids().unique(), answer));
     }
 
     private static Response text(int status, String text) {

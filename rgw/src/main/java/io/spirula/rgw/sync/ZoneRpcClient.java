@@ -161,8 +161,7 @@ final class ZoneRpcClient {
             return;
         }
         long number = ++calls;
-        int tried =
-                problem.isEmpty() ? endpointIndex : zones.gateway().uniqueName().hashCode();
+        int tried = problem.isEmpty() ? endpointIndex : zones.ids().unique().hashCode();
         Bytes ping = encode(ZoneRpc.PING, "", self);
         // A probe without an answer is a result. The task that greets the zone reports that the link is down.
         zones.background()
@@ -233,7 +232,7 @@ final class ZoneRpcClient {
                 self.accessKey(),
                 zones.nowMs() + clockAheadMs,
                 plain.size() + RpcEnvelope.TAG_BYTES,
-                zones.gateway().uniqueName());
+                zones.ids().unique());
         String secret = self.secretKey();
         return zones.transport()
                 .post(endpoint, envelope.header(secret), envelope.sealRequest(secret, plain), timeout(timeout, plain))

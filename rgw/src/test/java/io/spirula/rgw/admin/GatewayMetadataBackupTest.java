@@ -15,6 +15,7 @@ import io.spirula.rgw.replication.InMemoryReplication;
 import io.spirula.rgw.replication.ReplicationTarget;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.User;
 import io.spirula.rgw.store.RowCompareAndSet;
@@ -31,13 +32,13 @@ class GatewayMetadataBackupTest {
     private final S3Fixture s3 = new S3Fixture();
 
     private GatewayMetadataBackup take() {
-        GatewayMetadataBackup backup = GatewayMetadataBackup.take(s3.store.table(GatewayStorageLayer.ROOT))
-                .join();
+        GatewayMetadataBackup backup =
+                GatewayMetadataBackup.take(s3.store.table(GatewayMetadata.ROOT)).join();
         return GatewayMetadataBackup.CODEC.fromBytes(GatewayMetadataBackup.CODEC.toBytes(backup));
     }
 
     private static ZoneConfigStore zone(S3Fixture of) {
-        return new ZoneConfigStore(of.gateway.uncachedRoot());
+        return new ZoneConfigStore(of.gateway.metadata().uncachedRoot());
     }
 
     private static void join(S3Fixture gateway, String zone) {
@@ -57,7 +58,7 @@ class GatewayMetadataBackupTest {
         s3.gateway.users().replace(carol, null).join();
         s3.gateway.users().update("bob", bob -> bob.withSuspended(true)).join();
         s3.send("DELETE", "/removed");
-        s3.gateway.garbageCollector().collect(true).join();
+        s3.gateway.storage().garbageCollector().collect(true).join();
         s3.send("DELETE", "/again");
         s3.send("PUT", "/again");
         s3.send("PUT", "/again/key");
@@ -72,7 +73,9 @@ class GatewayMetadataBackupTest {
                 .move(old, old.moved(new User("alice", "Alice"), "new"))
                 .join();
 
-        assertThat(backup.restore(s3.gateway).join()).hasToString("1 users and 1 buckets of the S3 gateway");
+        assertThat(backup.restore(s3.gateway.metadata(), s3.gateway.storage(), s3.gateway.ids())
+                        .join())
+                .hasToString("1 users and 1 buckets of the S3 gateway");
 
         assertThat(s3.send("GET", "/again/key").status()).isEqualTo(200);
         assertThat(s3.send("GET", "/versioned?versioning").body()).contains("Enabled");
@@ -88,12 +91,15 @@ class GatewayMetadataBackupTest {
         var link = new InMemoryReplication();
         link.enable("");
         Bytes stored = GatewayMetadataBackup.CODEC.toBytes(
-                GatewayMetadataBackup.take(link.source.store.table(GatewayStorageLayer.ROOT))
+                GatewayMetadataBackup.take(link.source.store.table(GatewayMetadata.ROOT))
                         .join());
         assertThat(stored.hex())
                 .doesNotContain(Bytes.of(InMemoryReplication.TARGET.url()).hex());
 
-        GatewayMetadataBackup.CODEC.fromBytes(stored).restore(s3.gateway).join();
+        GatewayMetadataBackup.CODEC
+                .fromBytes(stored)
+                .restore(s3.gateway.metadata(), s3.gateway.storage(), s3.gateway.ids())
+                .join();
 
         assertThat(ReplicationTarget.list(s3.gateway.settings()).join()).containsExactly(InMemoryReplication.TARGET);
         assertThat(ReplicationTarget.wasEverAdded(s3.gateway.settings())).isCompletedWithValue(true);
@@ -104,20 +110,25 @@ class GatewayMetadataBackupTest {
     void aMasterKeyThatObjectsMayNeedIsNotReplaced() {
         join(s3, "east");
         s3.gateway
+                .metadata()
                 .root()
                 .commit(new RowCompareAndSet(KeyRing.MASTER_KEY_ROW).put(KeyRing.MASTER_KEY, Bytes.of("ab".repeat(32))))
                 .join();
         GatewayMetadataBackup backup = take();
         S3Fixture fresh = new S3Fixture();
         fresh.gateway
+                .metadata()
                 .root()
                 .commit(new RowCompareAndSet(KeyRing.MASTER_KEY_ROW).put(KeyRing.MASTER_KEY, Bytes.of("cd".repeat(32))))
                 .join();
         fresh.send("PUT", "/newer");
 
-        assertThatThrownBy(() -> backup.restore(fresh.gateway).join()).hasMessageContaining("another key for SSE-S3");
+        assertThatThrownBy(() -> backup.restore(fresh.gateway.metadata(), fresh.gateway.storage(), fresh.gateway.ids())
+                        .join())
+                .hasMessageContaining("another key for SSE-S3");
         fresh.send("DELETE", "/newer");
-        backup.restore(fresh.gateway).join();
+        backup.restore(fresh.gateway.metadata(), fresh.gateway.storage(), fresh.gateway.ids())
+                .join();
         assertThat(fresh.gateway
                         .keyRing()
                         .primary(KeyPurpose.SSE)
@@ -130,13 +141,14 @@ class GatewayMetadataBackupTest {
     @Test
     void theKeysOfABackupDecryptButNeitherEncryptNorOpenSessions() {
         KeyRing ring = s3.gateway.keyRing();
-        Bytes wrapped = ring.wrap(s3.gateway.newDataKey()).join();
+        Bytes wrapped = ring.wrap(s3.gateway.keys().newDataKey()).join();
         GatewayMetadataBackup backup = take();
         ring.reset().join();
         RingKey newer = ring.primary(KeyPurpose.SSE).join();
         assertThatThrownBy(ring.unwrap(wrapped)::join).hasMessageContaining("keyring restore");
 
-        backup.restore(s3.gateway).join();
+        backup.restore(s3.gateway.metadata(), s3.gateway.storage(), s3.gateway.ids())
+                .join();
 
         assertThat(ring.unwrap(wrapped)).isCompleted();
         assertThat(ring.primary(KeyPurpose.SSE).join()).isEqualTo(newer);
@@ -151,8 +163,10 @@ class GatewayMetadataBackupTest {
         join(west, "west");
         S3Fixture fresh = new S3Fixture();
 
-        backup.restore(west.gateway).join();
-        backup.restore(fresh.gateway).join();
+        backup.restore(west.gateway.metadata(), west.gateway.storage(), west.gateway.ids())
+                .join();
+        backup.restore(fresh.gateway.metadata(), fresh.gateway.storage(), fresh.gateway.ids())
+                .join();
 
         assertThat(zone(west).membership().join().self().id()).isEqualTo("west");
         assertThat(zone(fresh).membership().join())
@@ -161,7 +175,7 @@ class GatewayMetadataBackupTest {
 
     @Test
     void aGroupIsRestoredWithItsNameOrNotAtAll() {
-        IamEntityRegistry<IamGroup> groups = IamEntityRegistry.groups(s3.gateway);
+        IamEntityRegistry<IamGroup> groups = IamEntityRegistry.groups(s3.gateway.settings());
         IamGroup replaced = groups.create(group("1", "replaced")).join();
         IamGroup removed = groups.create(group("2", "removed")).join();
         groups.create(group("3", "old")).join();
@@ -172,7 +186,8 @@ class GatewayMetadataBackupTest {
                 groups.update("3", group -> group.withName("/", "new")).join();
         IamGroup successor = groups.create(group("4", "replaced")).join();
 
-        backup.restore(s3.gateway).join();
+        backup.restore(s3.gateway.metadata(), s3.gateway.storage(), s3.gateway.ids())
+                .join();
 
         assertThat(groups.find(replaced.id()).join()).isNull();
         assertThat(groups.list("account").join()).containsExactly(renamed, removed, successor);
@@ -189,12 +204,19 @@ class GatewayMetadataBackupTest {
         join(s3, "west");
         zone(s3).put(ZoneConfigStore.COPIED, "p").join();
         GatewayMetadataBackup backup = take();
-        s3.store.dropTable(GatewayStorageLayer.ROOT).join();
+        s3.store.dropTable(GatewayMetadata.ROOT).join();
         GatewayStorageLayer restarted = GatewayStorageLayer.open(
-                        s3.store, s3.gateway.clock(), new Random(2), Duration.ZERO, s3.gateway.encryption())
+                        s3.store,
+                        s3.gateway.clock(),
+                        new Random(2),
+                        Duration.ZERO,
+                        s3.gateway.keys().settings())
                 .join();
 
-        assertThat(backup.restore(restarted).join().toString()).contains("1 buckets");
+        assertThat(backup.restore(restarted.metadata(), restarted.storage(), restarted.ids())
+                        .join()
+                        .toString())
+                .contains("1 buckets");
 
         assertThat(s3.send("GET", "/bucket/key").body()).isEqualTo("data");
         assertThat(zone(s3).find(ZoneConfigStore.COPIED, String.class).join())
@@ -209,7 +231,8 @@ class GatewayMetadataBackupTest {
                 Objects.requireNonNull(s3.gateway.buckets().find("", "bucket").join());
         GatewayMetadataBackup backup = take();
         s3.send("DELETE", "/bucket");
-        backup.restore(s3.gateway).join();
+        backup.restore(s3.gateway.metadata(), s3.gateway.storage(), s3.gateway.ids())
+                .join();
         assertThat(s3.gateway.buckets().wasRevived(bucket).join()).isTrue();
 
         s3.now = s3.now.plus(Duration.ofDays(2));
@@ -221,13 +244,13 @@ class GatewayMetadataBackupTest {
     void aClusterWithoutTheIndexesIsNotTheZoneOfTheBackup() {
         List.of("/gone", "/kept").forEach(bucket -> s3.send("PUT", bucket));
         GatewayStorageLayer other = new S3Fixture().gateway;
-        assertThat(take().isOfAnotherZone(other).join()).isFalse();
+        assertThat(take().isOfAnotherZone(other.buckets()).join()).isFalse();
         join(s3, "east");
         GatewayMetadataBackup backup = take();
         s3.send("DELETE", "/gone");
-        s3.gateway.garbageCollector().collect(true).join();
+        s3.gateway.storage().garbageCollector().collect(true).join();
 
-        assertThat(backup.isOfAnotherZone(s3.gateway).join()).isFalse();
-        assertThat(backup.isOfAnotherZone(other).join()).isTrue();
+        assertThat(backup.isOfAnotherZone(s3.gateway.buckets()).join()).isFalse();
+        assertThat(backup.isOfAnotherZone(other.buckets()).join()).isTrue();
     }
 }

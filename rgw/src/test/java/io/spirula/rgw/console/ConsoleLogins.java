@@ -20,7 +20,8 @@ public final class ConsoleLogins implements AutoCloseable {
 
     public ConsoleLogins(GatewayStorageLayer gateway, S3ServiceOptions options) {
         console = new GatewayConsole(
-                gateway,
+                gateway.metadata(),
+                gateway.ids(),
                 reactor,
                 new Random(1),
                 new ConsoleSettings(false, 1, null, URI.create("http://127.0.0.1:1"), "", options));

@@ -15,6 +15,7 @@ import io.spirula.it.support.Tier;
 import io.spirula.rgw.http.TestCertificate;
 import io.spirula.rgw.http.TlsCertificate;
 import io.spirula.rgw.message.Request;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.User;
 import io.spirula.rgw.stream.RecordedLog;
 import java.io.File;
@@ -72,7 +73,8 @@ class GatewayConsoleTest {
 
     @Test
     void theSelfSignedCertificateIsStoredAndServedOnTheSamePort() throws Exception {
-        ServerCertificate stored = new ConsoleCertificate(gateway.storage())
+        GatewayStorageLayer layer = gateway.storage();
+        ServerCertificate stored = new ConsoleCertificate(layer.settings(), layer.clock(), layer.background())
                 .find("other", new Random(1))
                 .join();
         try (HttpClient pinned = HttpClient.newBuilder()

@@ -69,7 +69,7 @@ class GatewaySettingsTest {
         String data = "x".repeat(1025);
         s3.send("PUT", "/bucket");
         s3.sendAs("alice", "PUT", "/bucket/large", data);
-        s3.gateway.limitPuts(settings("rgw_max_put_size = 1K").maxPutBytes());
+        s3.gateway.storage().limitPuts(settings("rgw_max_put_size = 1K").maxPutBytes());
         String upload = s3.send("POST", "/bucket/a?uploads")
                 .xml("InitiateMultipartUploadResult")
                 .required("UploadId");

@@ -27,7 +27,7 @@ class InitialAdminUserTest {
 
     @Test
     void aNewKeyOfAStandaloneGatewayReplacesTheOldOne() {
-        InitialAdminUser user = new InitialAdminUser(gateway, true);
+        InitialAdminUser user = new InitialAdminUser(gateway.metadata(), gateway.ids(), gateway.background(), true);
         User.AccessKey old = user.find(null).join();
         user.find(GIVEN).join();
         assertThat(gateway.users().findByKey(old.accessKey()).join()).isNull();
@@ -51,14 +51,19 @@ class InitialAdminUserTest {
                         Duration.ZERO,
                         EncryptionSettings.DEFAULT)
                 .join();
-        others.add(() -> new InitialAdminUser(shared, true).find(GIVEN).join());
+        others.add(() -> new InitialAdminUser(shared.metadata(), shared.ids(), shared.background(), true)
+                .find(GIVEN)
+                .join());
 
-        assertThat(new InitialAdminUser(shared, true).find(null).join()).isEqualTo(GIVEN);
+        assertThat(new InitialAdminUser(shared.metadata(), shared.ids(), shared.background(), true)
+                        .find(null)
+                        .join())
+                .isEqualTo(GIVEN);
     }
 
     @Test
     void aGatewayOfAClusterKeepsTheKeysOfOthers() {
-        InitialAdminUser user = new InitialAdminUser(gateway, false);
+        InitialAdminUser user = new InitialAdminUser(gateway.metadata(), gateway.ids(), gateway.background(), false);
         User.AccessKey old = user.find(null).join();
         user.find(GIVEN).join();
         assertThat(gateway.users().findByKey(old.accessKey()).join()).isNotNull();
@@ -67,7 +72,7 @@ class InitialAdminUserTest {
     @Test
     void theRootOfAStandaloneGatewayListsAndReadsAllBuckets() {
         S3Fixture s3 = new S3Fixture();
-        new InitialAdminUser(s3.gateway, true)
+        new InitialAdminUser(s3.gateway.metadata(), s3.gateway.ids(), s3.gateway.background(), true)
                 .find(new User.AccessKey("root", "secret-of-root", "", true))
                 .join();
         for (int i = 10; i < 30; i++) {

@@ -9,7 +9,7 @@ public final class RootFixture {
 
     /** Prepares the store as a start with this access key does. */
     public static void start(S3Fixture s3, String accessKey) {
-        new InitialAdminUser(s3.gateway, true)
+        new InitialAdminUser(s3.gateway.metadata(), s3.gateway.ids(), s3.gateway.background(), true)
                 .find(new User.AccessKey(accessKey, "secret-of-" + accessKey, "", true))
                 .join();
     }

@@ -22,7 +22,8 @@ class RootKeyStartupTest {
 
     private final S3Fixture s3 = new S3Fixture();
     private final UserRegistry users = s3.gateway.users();
-    private final InitialAdminUser first = new InitialAdminUser(s3.gateway, true);
+    private final InitialAdminUser first =
+            new InitialAdminUser(s3.gateway.metadata(), s3.gateway.ids(), s3.gateway.background(), true);
 
     private static User.AccessKey key(String access, String secret) {
         return new User.AccessKey(access, secret, "", true);

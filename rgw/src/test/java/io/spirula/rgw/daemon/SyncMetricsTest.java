@@ -9,6 +9,7 @@ import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.store.MemoryStore;
 import io.spirula.rgw.sync.MultisiteAgent;
+import io.spirula.rgw.sync.OpenZone;
 import io.spirula.rgw.sync.SyncLimits;
 import io.spirula.rgw.sync.ZoneTransport;
 import io.spirula.rgw.zone.Period;
@@ -66,8 +67,9 @@ class SyncMetricsTest {
     private final ZoneTransport silent = (endpoint, authorization, body, timeout) -> new CompletableFuture<>();
     private final MultisiteAgent site = GatewayStorageLayer.open(
                     new MemoryStore(), reactor, new Random(1), Duration.ZERO, EncryptionSettings.DEFAULT)
-            .thenCompose(gateway -> MultisiteAgent.open(gateway, reactor, silent, SyncLimits.DEFAULT))
-            .join();
+            .thenCompose(gateway -> OpenZone.open(gateway, reactor, silent, SyncLimits.DEFAULT))
+            .join()
+            .site();
 
     private String page() {
         site.start();

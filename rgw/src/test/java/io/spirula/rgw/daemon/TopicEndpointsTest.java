@@ -25,12 +25,13 @@ class TopicEndpointsTest {
     private AllowedNotificationEndpoints allowed = AllowedNotificationEndpoints.parse("", "");
     private final S3Fixture s3 = new S3Fixture(allowed);
     private final BlockedTopics blocked = new BlockedTopics(this::receive, s3.gateway.clock());
-    private final NotificationEventQueue queue = new NotificationEventQueue(s3.gateway, blocked);
+    private final NotificationEventQueue queue = new NotificationEventQueue(
+            s3.gateway.metadata(), s3.gateway.storage(), s3.gateway.ids(), s3.gateway.background(), blocked);
     private int received;
 
     @BeforeEach
     void start() {
-        s3.gateway.observe(queue);
+        s3.gateway.storage().observe(queue);
         s3.gateway
                 .users()
                 .update("alice", user -> user.withSetting(UserSettingNames.ADMIN, "true"))
@@ -59,7 +60,9 @@ class TopicEndpointsTest {
 
     private void storeAsOlderRelease(String owner) {
         Topic topic = new Topic("default", "", "t", owner, Map.of(Topic.ENDPOINT, PRIVATE));
-        new TopicRegistry(s3.gateway).update(topic.arn(), none -> topic).join();
+        new TopicRegistry(s3.gateway.settings())
+                .update(topic.arn(), none -> topic)
+                .join();
     }
 
     private void causeEvent(String user) {
@@ -131,7 +134,7 @@ class TopicEndpointsTest {
         set("alice", Topic.POLICY, """
                 {"Statement": [{"Effect": "Allow", "Principal": {"AWS": "arn:aws:iam:::user/bob"}, "Action": "sns:*",
                 "Resource": "%s"}]}""".formatted(ARN));
-        TopicRegistry topics = new TopicRegistry(s3.gateway);
+        TopicRegistry topics = new TopicRegistry(s3.gateway.settings());
 
         assertThat(set("bob", Topic.ENDPOINT, "http://10.9.9.9/")).isEqualTo(400);
         assertThat(set("bob", Topic.ENDPOINT, "http://events.example/")).isEqualTo(200);

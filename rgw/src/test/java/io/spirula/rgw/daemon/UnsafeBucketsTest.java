@@ -24,7 +24,8 @@ class UnsafeBucketsTest {
             "Resource": "arn:aws:s3:::%s/*"}]}""";
 
     private final S3Fixture s3 = new S3Fixture();
-    private final UnsafeBuckets unsafe = new UnsafeBuckets(s3.gateway, s3.reactor);
+    private final UnsafeBuckets unsafe =
+            new UnsafeBuckets(s3.gateway.metadata(), s3.gateway.store(), s3.gateway.background(), s3.reactor);
 
     private void edit(String name, UnaryOperator<Bucket> change) {
         BucketRegistry buckets = s3.gateway.buckets();
@@ -67,7 +68,7 @@ class UnsafeBucketsTest {
         unsafe.start();
         assertThat(reportSoon().get(UPLOADERS_OWN_OBJECTS)).startsWith("25\n").hasLineCount(21);
 
-        choice.storeEverywhere(s3.gateway).join();
+        choice.storeEverywhere(s3.gateway.buckets(), s3.gateway.settings()).join();
         assertThat(reportSoon()).isEmpty();
     }
 

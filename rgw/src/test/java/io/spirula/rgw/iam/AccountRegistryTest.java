@@ -175,7 +175,7 @@ class AccountRegistryTest {
 
     @Test
     void anAccountIsRemovedOnlyWhenItIsEmpty() {
-        AccountRegistry accounts = new AccountRegistry(iam.s3.gateway);
+        AccountRegistry accounts = new AccountRegistry(iam.s3.gateway.metadata(), iam.s3.gateway.ids());
         assertThatThrownBy(() -> accounts.remove(ACCOUNT2).join())
                 .cause()
                 .isInstanceOfSatisfying(

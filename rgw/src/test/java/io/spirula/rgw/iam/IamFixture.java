@@ -29,7 +29,7 @@ final class IamFixture {
     }
 
     private void account(String id, String root) {
-        new AccountRegistry(s3.gateway)
+        new AccountRegistry(s3.gateway.metadata(), s3.gateway.ids())
                 .create(id, "", "account of " + root, root + "@example.com")
                 .join();
         s3.user(root);

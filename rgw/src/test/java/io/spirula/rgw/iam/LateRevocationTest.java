@@ -184,10 +184,10 @@ class LateRevocationTest {
         User alice = s3.gateway.users().update("alice", DENY_ALL::storedIn).join();
         Request request = new Request("PUT", "/bucket/a", "", new Headers(), ByteSource.EMPTY, "", false);
         var sender = new AuthenticatedRequest("alice", "alice", null, AuthType.HEADER_V4, request, 0, new Headers());
-        Caller known = new CallerResolver(s3.gateway, null)
+        Caller known = new CallerResolver(s3.gateway.metadata(), s3.gateway.ids(), null)
                 .find(sender, alice, UserThrottle.NONE)
                 .join();
-        CallerResolver withEmptyCache = new CallerResolver(s3.gateway, null);
+        CallerResolver withEmptyCache = new CallerResolver(s3.gateway.metadata(), s3.gateway.ids(), null);
         assertThat(withEmptyCache.findAgain(sender, known, UserThrottle.NONE).join())
                 .isEqualTo(known);
     }

@@ -79,10 +79,15 @@ final class RevocationFixture implements AutoCloseable {
     /** The names of the topics to which events have been sent. */
     final List<String> notified = new ArrayList<>();
 
-    final NotificationEventQueue events = new NotificationEventQueue(s3.gateway, (topic, key, document) -> {
-        notified.add(topic.name());
-        return CompletableFuture.allOf();
-    });
+    final NotificationEventQueue events = new NotificationEventQueue(
+            s3.gateway.metadata(),
+            s3.gateway.storage(),
+            s3.gateway.ids(),
+            s3.gateway.background(),
+            (topic, key, document) -> {
+                notified.add(topic.name());
+                return CompletableFuture.allOf();
+            });
     /** The access key of the present member with the name ann. */
     String ann = "";
 
@@ -100,7 +105,7 @@ final class RevocationFixture implements AutoCloseable {
         createRole("second");
         ok("alice", "PUT", "/open", "", "x-amz-grant-write", SIGNED);
         RootFixture.start(s3, "root");
-        s3.gateway.observe(events);
+        s3.gateway.storage().observe(events);
     }
 
     private static CompletableFuture<OidcTransport.Reply> serve(URI uri, Map<String, String> headers, String form) {
@@ -272,7 +277,7 @@ final class RevocationFixture implements AutoCloseable {
     }
 
     StsSession open(AwsCredentials key) {
-        return new SessionTokens(s3.gateway)
+        return new SessionTokens(s3.gateway.keyRing(), s3.gateway.ids())
                 .open(requireNonNull(key.sessionToken()))
                 .join();
     }
@@ -294,7 +299,9 @@ final class RevocationFixture implements AutoCloseable {
         return new AwsCredentials(
                 key.accessKey(),
                 key.secretKey(),
-                new SessionTokens(s3.gateway).seal(old).join());
+                new SessionTokens(s3.gateway.keyRing(), s3.gateway.ids())
+                        .seal(old)
+                        .join());
     }
 
     BooleanSupplier logIn(AwsCredentials key) {

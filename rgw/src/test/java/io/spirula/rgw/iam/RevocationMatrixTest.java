@@ -23,7 +23,7 @@ import io.spirula.rgw.rotation.KeyRotation;
 import io.spirula.rgw.rotation.KeyZone;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.s3.notification.TopicOperations;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -274,7 +274,9 @@ class RevocationMatrixTest {
                 },
                 "DeleteGroup"),
         ROLE_SESSIONS_REVOKED(
-                g -> new SessionRevocation(g.s3.gateway).revokeRole("", "first").join()),
+                g -> new SessionRevocation(g.s3.gateway.users(), g.s3.gateway.settings(), g.s3.gateway.ids())
+                        .revokeRole("", "first")
+                        .join()),
         ROLE_DELETED(g -> Holder.ROLE.delete(g), "DeleteRole"),
         ROLE_RECREATED(g -> {
             Holder.ROLE.delete(g);
@@ -330,8 +332,9 @@ class RevocationMatrixTest {
                 "SetTopicAttributes"),
         ACLS_RESET(g -> List.of("/acl", "/open/shared", "/open/public")
                 .forEach(path -> g.ok("alice", "PUT", path + "?acl", "", "x-amz-acl", "private"))),
-        OWNERSHIP_MOVED(
-                g -> DefaultOwnership.BUCKET_OWNER.storeEverywhere(g.s3.gateway).join()),
+        OWNERSHIP_MOVED(g -> DefaultOwnership.BUCKET_OWNER
+                .storeEverywhere(g.s3.gateway.buckets(), g.s3.gateway.settings())
+                .join()),
         TOPICS_DELETED(
                 g -> Map.of("own", "bob", "events", "bob", "shared", "alice")
                         .forEach((topic, owner) -> g.call(owner, "DeleteTopic&TopicArn=" + TOPICS + topic)),
@@ -346,7 +349,8 @@ class RevocationMatrixTest {
         }),
         LIFETIME_OVER(g -> g.s3.now = g.s3.now.plus(SessionLineage.MAX_LIFETIME)),
         TOKEN_KEY_RETIRED(g -> {
-            List<KeyZone> zones = List.of(new KeyZone.Local("default", g.s3.gateway));
+            List<KeyZone> zones = List.of(new KeyZone.Local(
+                    "default", g.s3.gateway.metadata(), g.s3.gateway.storage(), g.s3.gateway.clock()));
             new KeyRotation(g.s3.gateway.keyRing(), zones, g.s3.reactor, line -> {})
                     .rotate(Set.of(KeyPurpose.TOKENS), true)
                     .join();
@@ -587,11 +591,12 @@ class RevocationMatrixTest {
                             Access.OWNED_OBJECT, Access.POLICY_FOR_USER, Access.POLICY_FOR_ROLE)
                     .map(row -> row.create.apply(g))
                     .toList();
-            GatewayMetadataBackup backup = GatewayMetadataBackup.take(g.s3.store.table(GatewayStorageLayer.ROOT))
+            GatewayMetadataBackup backup = GatewayMetadataBackup.take(g.s3.store.table(GatewayMetadata.ROOT))
                     .join();
             Revocation.USER_DELETED.action.accept(g);
             g.call("alice", "DeleteRole&RoleName=first");
-            backup.restore(g.s3.gateway).join();
+            backup.restore(g.s3.gateway.metadata(), g.s3.gateway.storage(), g.s3.gateway.ids())
+                    .join();
             assertThat(grants).allMatch(BooleanSupplier::getAsBoolean);
             assertThat(sessions).noneMatch(BooleanSupplier::getAsBoolean);
         }
@@ -600,9 +605,10 @@ class RevocationMatrixTest {
     @Test
     void aRecreatedUserDoesNotOwnTheObjectsInABucketThatItsNamesakeHandedOver() {
         try (RevocationFixture g = new RevocationFixture()) {
-            Consumer<String> link = owner -> new BucketAdmin(g.s3.gateway)
-                    .link(new AdminParameters(Map.of("bucket", "left", "uid", owner)))
-                    .join();
+            Consumer<String> link =
+                    owner -> new BucketAdmin(g.s3.gateway.metadata(), g.s3.gateway.storage(), g.s3.gateway.ids())
+                            .link(new AdminParameters(Map.of("bucket", "left", "uid", owner)))
+                            .join();
             g.ok("bob", "PUT", "/left", "");
             g.ok("bob", "PUT", "/left/o", "");
             link.accept("carol");

@@ -27,7 +27,8 @@ class SessionEpochsTest {
 
     private void restoreMasterKey() {
         gateway.keyRing().reset().join();
-        gateway.root()
+        gateway.metadata()
+                .root()
                 .commit(new RowCompareAndSet(KeyRing.MASTER_KEY_ROW).put(KeyRing.MASTER_KEY, Bytes.of("ab".repeat(32))))
                 .join();
     }
@@ -48,8 +49,14 @@ class SessionEpochsTest {
         restoreMasterKey();
         BooleanSupplier session = g.uploads(g.assume(g.key("bob"), "first"));
         gateway.users().update("bob", user -> user.withSuspended(true)).join();
-        List<KeyZone> zones = List.of(new KeyZone.Local("default", gateway));
-        new KeyRingUpkeep(gateway, g.s3.reactor, () -> CompletableFuture.completedFuture(zones))
+        List<KeyZone> zones =
+                List.of(new KeyZone.Local("default", gateway.metadata(), gateway.storage(), gateway.clock()));
+        new KeyRingUpkeep(
+                        gateway.metadata(),
+                        gateway.storage(),
+                        gateway.clock(),
+                        g.s3.reactor,
+                        () -> CompletableFuture.completedFuture(zones))
                 .replaceMasterKey()
                 .join();
 

@@ -50,7 +50,7 @@ class SseKmsTest {
     private S3Fixture gateway(String defaultKey, @Nullable String all) {
         return withoutKms.restartedWith(new EncryptionSettings(
                 false,
-                withoutKms.gateway.encryption().keys(),
+                withoutKms.gateway.keys().settings().keys(),
                 WrappingKey.NONE,
                 new KmsKeyCache(kms, LIFETIME),
                 defaultKey,
@@ -115,8 +115,8 @@ class SseKmsTest {
         }
         s3.sendAs("root1", "PUT", "/one?encryption", rule("<KMSMasterKeyID>other</KMSMasterKeyID>"));
         assertThat(status("root1", "PUT", "/one/a")).isEqualTo(403);
-        assertThatThrownBy(() ->
-                        ServerSideEncryption.ofBucket(s3.gateway, bucket("one")).join())
+        assertThatThrownBy(() -> ServerSideEncryption.ofBucket(s3.gateway.keys(), bucket("one"))
+                        .join())
                 .hasMessageContaining("another tenant");
         assertThat(kms.calls).isZero();
     }
@@ -211,6 +211,7 @@ class SseKmsTest {
     void aChangedAttributeMakesAnObjectUnreadable(String name) {
         put("root1", "/one/a", OWN);
         s3.gateway
+                .storage()
                 .objects(bucket("one"))
                 .update(Bytes.of("a"), null, version -> version.withAttribute(name, base64("{}")))
                 .join();
@@ -298,7 +299,7 @@ class SseKmsTest {
             Answer read = all.send("GET", "/bucket/" + key);
             assertThat(read.body() + read.headers().get(SSE)).as(key).isEqualTo("hello" + algorithm);
         }
-        assertThat(ServerSideEncryption.ofBucket(all.gateway, bucket("bucket"))
+        assertThat(ServerSideEncryption.ofBucket(all.gateway.keys(), bucket("bucket"))
                         .join()
                         .attributes())
                 .as("logs")
@@ -349,9 +350,13 @@ class SseKmsTest {
     }
 
     private @Nullable Object keyForReplication(String name, String key) {
-        var version = Objects.requireNonNull(
-                s3.gateway.objects(bucket(name)).find(Bytes.of(key), null).join());
-        return ServerSideEncryption.ofStored(s3.gateway, bucket(name), version).join();
+        var version = Objects.requireNonNull(s3.gateway
+                .storage()
+                .objects(bucket(name))
+                .find(Bytes.of(key), null)
+                .join());
+        return ServerSideEncryption.ofStored(s3.gateway.keys(), bucket(name), version)
+                .join();
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.spirula.rgw.rotation.KeyZone;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.storage.BucketObjects;
 import io.spirula.rgw.storage.BucketRegistry;
+import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.User;
@@ -47,7 +48,7 @@ class KeyRingTest {
     private final S3Fixture s3 = new S3Fixture();
     private final KeyRing ring = s3.gateway.keyRing();
     private final KeyRotation rotation = rotationOf(new S3Fixture(s3).gateway);
-    private final Table stored = s3.store.table(GatewayStorageLayer.ROOT);
+    private final Table stored = s3.store.table(GatewayMetadata.ROOT);
     private int starts = 10;
 
     KeyRingTest() {
@@ -56,7 +57,10 @@ class KeyRingTest {
 
     private KeyRotation rotationOf(GatewayStorageLayer gateway) {
         return new KeyRotation(
-                gateway.keyRing(), List.of(new KeyZone.Local("default", gateway)), s3.reactor, line -> {});
+                gateway.keyRing(),
+                List.of(new KeyZone.Local("default", gateway.metadata(), gateway.storage(), gateway.clock())),
+                s3.reactor,
+                line -> {});
     }
 
     private GatewayStorageLayer open(Bytes... keys) {
@@ -79,6 +83,7 @@ class KeyRingTest {
 
     private void storeMasterKey() {
         s3.gateway
+                .metadata()
                 .root()
                 .commit(new RowCompareAndSet(KeyRing.MASTER_KEY_ROW).put(KeyRing.MASTER_KEY, Bytes.of("ab".repeat(32))))
                 .join();
@@ -86,7 +91,7 @@ class KeyRingTest {
 
     /** Stores all records in plain text, as release 0.1 did. */
     private void decryptRecords() {
-        GatewayMetadataBackup.take(s3.gateway.root())
+        GatewayMetadataBackup.take(s3.gateway.metadata().root())
                 .join()
                 .entries()
                 .forEach(entry -> stored.commit(new RowCompareAndSet(entry.row()).put(entry.cell(), entry.value()))
@@ -104,7 +109,7 @@ class KeyRingTest {
         storeMasterKey();
         s3.user("marker");
         s3.gateway.settings().replace("topic", "t", null, "password-of-marker").join();
-        new ZoneConfigStore(s3.gateway.root())
+        new ZoneConfigStore(s3.gateway.metadata().root())
                 .put(ZoneConfigStore.SELF, new RealmMembership.ZoneIdentity("z", "k", "key-of-marker"))
                 .join();
         decryptRecords();
@@ -114,7 +119,9 @@ class KeyRingTest {
         GatewayStorageLayer upgraded = open(FIRST);
         upgraded.keyRing().unlock().join();
         new KeyRingUpkeep(
-                        upgraded,
+                        upgraded.metadata(),
+                        upgraded.storage(),
+                        upgraded.clock(),
                         s3.reactor,
                         () -> CompletableFuture.completedFuture(
                                 rotationOf(upgraded).zones()))
@@ -122,9 +129,10 @@ class KeyRingTest {
                 .join();
 
         assertThat(everythingStored()).doesNotContain("of-marker", master);
-        assertThat(EncryptionSummary.of(upgraded).toString()).contains("protected by key file", "keyring rotate");
+        assertThat(EncryptionSummary.of(upgraded.keys()).toString())
+                .contains("protected by key file", "keyring rotate");
         rotationOf(upgraded).rotate(ALL, true).join();
-        assertThat(EncryptionSummary.of(upgraded).toString()).doesNotContain("keyring rotate");
+        assertThat(EncryptionSummary.of(upgraded.keys()).toString()).doesNotContain("keyring rotate");
         upgraded.keyRing()
                 .store()
                 .known()
@@ -157,8 +165,9 @@ class KeyRingTest {
         storeMasterKey();
         s3.sendAs("alice", "PUT", "/bucket/key", "data", SSE);
 
-        BucketObjects objects = s3.gateway.objects(
-                requireNonNull(s3.gateway.buckets().find("", "bucket").join()));
+        BucketObjects objects = s3.gateway
+                .storage()
+                .objects(requireNonNull(s3.gateway.buckets().find("", "bucket").join()));
         ObjectVersion old = requireNonNull(objects.find(Bytes.of("key"), null).join());
         assertThatThrownBy(rotation.retire(ALL)::join).hasMessageContaining("still protects 1 objects");
         rotation.rotate(ALL, true).join();
@@ -290,8 +299,12 @@ class KeyRingTest {
 
         storeMasterKey();
 
-        var upkeep =
-                new KeyRingUpkeep(s3.gateway, s3.reactor, () -> CompletableFuture.completedFuture(rotation.zones()));
+        var upkeep = new KeyRingUpkeep(
+                s3.gateway.metadata(),
+                s3.gateway.storage(),
+                s3.gateway.clock(),
+                s3.reactor,
+                () -> CompletableFuture.completedFuture(rotation.zones()));
         assertThat(upkeep.run()).isCompletedExceptionally();
         assertThat(ring.masterKey().join().keys()).isEmpty();
     }

@@ -21,7 +21,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class LifecycleTest {
     private final S3Fixture s3 = new S3Fixture();
-    private final LifecycleWorker worker = new LifecycleWorker(s3.gateway, Duration.ofDays(1));
+    private final LifecycleWorker worker = new LifecycleWorker(
+            s3.gateway.metadata(), s3.gateway.storage(), s3.gateway.ids(), s3.gateway.background(), Duration.ofDays(1));
 
     @BeforeEach
     void createBucket() {
@@ -113,10 +114,10 @@ class LifecycleTest {
         s3.send("DELETE", "/bkt/a");
         s3.now = right;
 
-        assertThat(s3.gateway.garbageCollector().collect(false).join().waiting())
+        assertThat(s3.gateway.storage().garbageCollector().collect(false).join().waiting())
                 .isEqualTo(1);
 
-        assertThat(s3.gateway.garbageCollector().collect(false).join().removed())
+        assertThat(s3.gateway.storage().garbageCollector().collect(false).join().removed())
                 .isEqualTo(1);
     }
 
@@ -243,7 +244,7 @@ class LifecycleTest {
                 + "<Transition><Days>30</Days><StorageClass>GLACIER</StorageClass></Transition>");
         for (String storageClass : List.of("STANDARD_IA", "GLACIER")) {
             passDays(storageClass.equals("GLACIER") ? 31 : 2);
-            s3.gateway.garbageCollector().collect(true).join(); // removes the data of the old class
+            s3.gateway.storage().garbageCollector().collect(true).join(); // removes the data of the old class
             for (String key : List.of("blob", "inline", "parts")) {
                 Answer read = s3.send("GET", "/bkt/" + key);
                 assertThat(read.headers().get("x-amz-storage-class")).isEqualTo(storageClass);
@@ -264,7 +265,8 @@ class LifecycleTest {
                 + "</NoncurrentVersionExpiration>");
         passDays(2);
         Bucket bucket = s3.gateway.buckets().find("", "bkt").join();
-        assertThat(s3.gateway.objects(bucket).usage().join().objects()).isEqualTo(700);
+        assertThat(s3.gateway.storage().objects(bucket).usage().join().objects())
+                .isEqualTo(700);
         LifecycleProgress progress = worker.progress(bucket).join();
         assertThat(progress.status()).isEqualTo(LifecycleProgress.Status.COMPLETE);
         s3.now = s3.now.plusSeconds(60);
@@ -285,6 +287,7 @@ class LifecycleTest {
         LifecycleProgress dead =
                 new LifecycleProgress(LifecycleProgress.Status.PROCESSING, s3.now, s3.now, Bytes.of("b"));
         s3.gateway
+                .storage()
                 .settings(bucket)
                 .replace("lifecycle", "progress", null, dead.toDocument())
                 .join();
@@ -351,7 +354,7 @@ class LifecycleTest {
         String marker = s3.send("DELETE", "/bkt/b").headers().get("x-amz-version-id", "");
         apply(OLDER_EXPIRE);
         // The pass deletes the older version of the first key when it has read the page.
-        s3.gateway.observe((bucket, cause, kind, key, version, change) -> () -> {
+        s3.gateway.storage().observe((bucket, cause, kind, key, version, change) -> () -> {
             if (key.utf8().equals("a")) {
                 s3.send("DELETE", "/bkt/b?versionId=" + marker);
             }

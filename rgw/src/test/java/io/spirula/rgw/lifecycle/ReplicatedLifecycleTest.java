@@ -25,7 +25,14 @@ class ReplicatedLifecycleTest {
 
     private void applyRulesDaysLater() {
         link.skip(Duration.ofDays(3));
-        new LifecycleWorker(s3.gateway, Duration.ofDays(1)).run().join();
+        new LifecycleWorker(
+                        s3.gateway.metadata(),
+                        s3.gateway.storage(),
+                        s3.gateway.ids(),
+                        s3.gateway.background(),
+                        Duration.ofDays(1))
+                .run()
+                .join();
     }
 
     private static List<String> keys(S3Fixture gateway, String bucket, String element) {

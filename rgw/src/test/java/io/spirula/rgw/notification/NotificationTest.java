@@ -37,9 +37,13 @@ class NotificationTest {
 
     /** Starts to send events like a gateway that has nothing in memory. */
     private NotificationEventQueue newGateway() {
-        NotificationEventQueue events =
-                new NotificationEventQueue(s3.gateway, (topic, key, document) -> receive(document));
-        s3.gateway.observe(events);
+        NotificationEventQueue events = new NotificationEventQueue(
+                s3.gateway.metadata(),
+                s3.gateway.storage(),
+                s3.gateway.ids(),
+                s3.gateway.background(),
+                (topic, key, document) -> receive(document));
+        s3.gateway.storage().observe(events);
         return events;
     }
 
@@ -173,7 +177,13 @@ class NotificationTest {
     @Test
     void aFullQueueRefusesChangesAtAllGatewaysAndLosesNoEvent() {
         configure("alice", "<Event>s3:ObjectCreated:*</Event>");
-        NotificationEventQueue other = new NotificationEventQueue(s3.gateway, (_, _, event) -> receive(event), 2);
+        NotificationEventQueue other = new NotificationEventQueue(
+                s3.gateway.metadata(),
+                s3.gateway.storage(),
+                s3.gateway.ids(),
+                s3.gateway.background(),
+                (_, _, event) -> receive(event),
+                2);
         available = false;
         List.of("a", "b", "c").forEach(key -> s3.send("PUT", "/bkt/" + key));
         retryAfter(Duration.ofMinutes(2), other);
@@ -226,7 +236,15 @@ class NotificationTest {
 
     /** Makes the queue count as full with the events that it has. */
     private void fillQueue() {
-        retryAfter(Duration.ofMinutes(2), new NotificationEventQueue(s3.gateway, (_, _, event) -> receive(event), 1));
+        retryAfter(
+                Duration.ofMinutes(2),
+                new NotificationEventQueue(
+                        s3.gateway.metadata(),
+                        s3.gateway.storage(),
+                        s3.gateway.ids(),
+                        s3.gateway.background(),
+                        (_, _, event) -> receive(event),
+                        1));
         retryAfter(Duration.ZERO, queue);
     }
 
@@ -249,7 +267,14 @@ class NotificationTest {
 
         assertThat(s3.send("DELETE", "/bkt/k2").status()).isEqualTo(204);
         s3.now = s3.now.plus(Duration.ofDays(3));
-        new LifecycleWorker(s3.gateway, Duration.ofDays(1)).run().join();
+        new LifecycleWorker(
+                        s3.gateway.metadata(),
+                        s3.gateway.storage(),
+                        s3.gateway.ids(),
+                        s3.gateway.background(),
+                        Duration.ofDays(1))
+                .run()
+                .join();
         assertThat(s3.send("HEAD", "/bkt/k3").status()).isEqualTo(404);
         assertThat(s3.send("PUT", "/bkt/k4").code()).isEqualTo("SlowDown");
         assertThat(s3.send("PUT", "/bkt/other").status()).isEqualTo(200);
@@ -266,6 +291,7 @@ class NotificationTest {
         s3.send("PUT", "/bkt/a");
         configure("alice", "");
         s3.gateway
+                .storage()
                 .objects(requireNonNull(s3.gateway.buckets().find("", "bkt").join()))
                 .delete(Bytes.of("a"), null, "", _ -> {})
                 .join();
@@ -282,14 +308,14 @@ class NotificationTest {
         s3.send("PUT", "/bkt/a");
         s3.send("DELETE", "/bkt/a");
         s3.send("DELETE", "/bkt");
-        s3.gateway.garbageCollector().collect(false).join();
+        s3.gateway.storage().garbageCollector().collect(false).join();
         long failures = s3.gateway.backgroundFailures();
         available = true;
 
         retryAfter(Duration.ofDays(days), queue);
         assertThat(received).hasSize(delivered);
         assertThat(s3.gateway.backgroundFailures()).isEqualTo(failures + 2 - delivered);
-        s3.gateway.garbageCollector().collect(false).join();
+        s3.gateway.storage().garbageCollector().collect(false).join();
         assertThat(s3.store.table(index).counters()).isCompletedExceptionally();
     }
 
@@ -305,6 +331,7 @@ class NotificationTest {
         queue.retry().join();
         assertThat(s3.gateway.backgroundFailures()).isEqualTo(failures + 1);
         assertThat(s3.gateway
+                        .storage()
                         .changeLog(s3.gateway.buckets().find("", "bkt").join())
                         .list(Bytes.EMPTY, "", 10)
                         .join()
@@ -346,7 +373,14 @@ class NotificationTest {
                 "<LifecycleConfiguration><Rule><Status>Enabled</Status><Prefix/><Expiration><Days>1</Days></Expiration>"
                         + "</Rule></LifecycleConfiguration>");
         s3.now = s3.now.plus(Duration.ofDays(3));
-        new LifecycleWorker(s3.gateway, Duration.ofDays(1)).run().join();
+        new LifecycleWorker(
+                        s3.gateway.metadata(),
+                        s3.gateway.storage(),
+                        s3.gateway.ids(),
+                        s3.gateway.background(),
+                        Duration.ofDays(1))
+                .run()
+                .join();
         assertThat(events()).containsExactly("LifecycleExpiration:Delete a");
     }
 
@@ -423,6 +457,7 @@ class NotificationTest {
                 .isEqualTo(200);
         Bucket damaged = s3.gateway.buckets().find("", "before").join();
         s3.gateway
+                .storage()
                 .settings(damaged)
                 .replace("notification", "next-retry", null, "not a time")
                 .join();
@@ -452,14 +487,23 @@ class NotificationTest {
         configure("alice", "");
         CompletableFuture<Void> first = new CompletableFuture<>();
         List<Long> depths = new ArrayList<>();
-        s3.gateway.observe(new NotificationEventQueue(s3.gateway, (topic, key, document) -> {
-            depths.add(StackWalker.getInstance().walk(Stream::count));
-            return first;
-        }));
-        BucketObjects objects = s3.gateway.objects(
-                s3.gateway.buckets().find("", "bkt").join(),
-                new NotificationEventCause("", "", "", "ObjectCreated:Put", ""),
-                null);
+        s3.gateway
+                .storage()
+                .observe(new NotificationEventQueue(
+                        s3.gateway.metadata(),
+                        s3.gateway.storage(),
+                        s3.gateway.ids(),
+                        s3.gateway.background(),
+                        (topic, key, document) -> {
+                            depths.add(StackWalker.getInstance().walk(Stream::count));
+                            return first;
+                        }));
+        BucketObjects objects = s3.gateway
+                .storage()
+                .objects(
+                        s3.gateway.buckets().find("", "bkt").join(),
+                        new NotificationEventCause("", "", "", "ObjectCreated:Put", ""),
+                        null);
         NewObjectMetadata draft = new NewObjectMetadata("alice", "STANDARD", 0, Bytes.EMPTY, Map.of(), Map::of);
         for (int i = 0; i < 200; i++) {
             objects.put(Bytes.of("key" + i), draft, ByteSource.EMPTY, version -> {})
@@ -524,10 +568,12 @@ class NotificationTest {
     }
 
     private void putAll(String bucket, int count) {
-        BucketObjects objects = s3.gateway.objects(
-                s3.gateway.buckets().find("", bucket).join(),
-                new NotificationEventCause("", "", "", "ObjectCreated:Put", ""),
-                null);
+        BucketObjects objects = s3.gateway
+                .storage()
+                .objects(
+                        s3.gateway.buckets().find("", bucket).join(),
+                        new NotificationEventCause("", "", "", "ObjectCreated:Put", ""),
+                        null);
         NewObjectMetadata draft = new NewObjectMetadata(
                 "alice", "STANDARD", 0, Bytes.EMPTY, Map.of("x-amz-meta-m", "x".repeat(8000)), Map::of);
         for (int i = 0; i < count; i++) {
@@ -548,10 +594,16 @@ class NotificationTest {
                 s3.send("GET", "/bkt?notification").body().replace("::events", "::slow"));
         CompletableFuture<Void> answer = new CompletableFuture<>();
         List<Bytes> held = new ArrayList<>();
-        s3.gateway.observe(new NotificationEventQueue(
-                s3.gateway,
-                (topic, key, document) ->
-                        topic.name().equals("slow") ? answer.thenRun(() -> held.add(document)) : receive(document)));
+        s3.gateway
+                .storage()
+                .observe(new NotificationEventQueue(
+                        s3.gateway.metadata(),
+                        s3.gateway.storage(),
+                        s3.gateway.ids(),
+                        s3.gateway.background(),
+                        (topic, key, document) -> topic.name().equals("slow")
+                                ? answer.thenRun(() -> held.add(document))
+                                : receive(document)));
         putAll("slow", 300);
         s3.sendAs("alice", "PUT", "/bkt/a", "data");
         assertThat(events()).containsExactly("ObjectCreated:Put a");
@@ -563,11 +615,14 @@ class NotificationTest {
     void anEventThatIsNeverAcceptedHoldsUpNoOther() {
         configure("alice", "");
         NotificationEventQueue picky = new NotificationEventQueue(
-                s3.gateway,
+                s3.gateway.metadata(),
+                s3.gateway.storage(),
+                s3.gateway.ids(),
+                s3.gateway.background(),
                 (topic, key, document) -> document.utf8().contains("\"bad\"")
                         ? CompletableFuture.failedFuture(new IllegalStateException("status 400"))
                         : receive(document));
-        s3.gateway.observe(picky);
+        s3.gateway.storage().observe(picky);
         s3.sendAs("alice", "PUT", "/bkt/bad", "data");
         s3.sendAs("alice", "PUT", "/bkt/good", "data");
         s3.now = s3.now.plus(Duration.ofMinutes(2));
@@ -582,10 +637,15 @@ class NotificationTest {
         putAll("bkt", 100);
         s3.now = s3.now.plus(Duration.ofMinutes(2));
         available = true;
-        new NotificationEventQueue(s3.gateway, (topic, key, document) -> {
-                    s3.now = s3.now.plusSeconds(9);
-                    return receive(document);
-                })
+        new NotificationEventQueue(
+                        s3.gateway.metadata(),
+                        s3.gateway.storage(),
+                        s3.gateway.ids(),
+                        s3.gateway.background(),
+                        (topic, key, document) -> {
+                            s3.now = s3.now.plusSeconds(9);
+                            return receive(document);
+                        })
                 .retry()
                 .join();
         assertThat(received).hasSize(7);
@@ -614,9 +674,15 @@ class NotificationTest {
         configure("alice", "");
         s3.sendAs("bob", "PUT", "/slow", "");
         configureTopics("bob", "slow", 16);
-        s3.gateway.observe(new NotificationEventQueue(
-                s3.gateway,
-                (topic, key, document) -> topic.owner().equals("bob") ? new CompletableFuture<>() : receive(document)));
+        s3.gateway
+                .storage()
+                .observe(new NotificationEventQueue(
+                        s3.gateway.metadata(),
+                        s3.gateway.storage(),
+                        s3.gateway.ids(),
+                        s3.gateway.background(),
+                        (topic, key, document) ->
+                                topic.owner().equals("bob") ? new CompletableFuture<>() : receive(document)));
         putAll("slow", 32);
         s3.send("PUT", "/bkt/a");
 
@@ -656,10 +722,15 @@ class NotificationTest {
         }
         available = true;
         s3.now = s3.now.plusSeconds(120);
-        NotificationEventQueue slow = new NotificationEventQueue(s3.gateway, (topic, key, document) -> {
-            s3.now = s3.now.plusSeconds(61);
-            return receive(document);
-        });
+        NotificationEventQueue slow = new NotificationEventQueue(
+                s3.gateway.metadata(),
+                s3.gateway.storage(),
+                s3.gateway.ids(),
+                s3.gateway.background(),
+                (topic, key, document) -> {
+                    s3.now = s3.now.plusSeconds(61);
+                    return receive(document);
+                });
 
         slow.retry().join();
         assertThat(received).hasSize(5);

@@ -34,12 +34,14 @@ class RequestAuthorizationTest {
         Request request = new Request("PUT", "/bucket/a", "", new Headers(), ByteSource.EMPTY, "192.0.2.1", false);
         AuthenticatedRequest sender =
                 new AuthenticatedRequest("alice", "alice", null, AuthType.HEADER_V4, request, 0, new Headers());
-        CallerResolver callers = new CallerResolver(s3.gateway, null);
-        RequestAuthorization authorization =
-                new RequestAuthorization(new Authorizer(), callers, s3.gateway.metadataRevision(), null);
+        CallerResolver callers = new CallerResolver(s3.gateway.metadata(), s3.gateway.ids(), null);
+        RequestAuthorization authorization = new RequestAuthorization(
+                new Authorizer(), callers, s3.gateway.metadata().revision(), null);
         authorization.declare(DeclaredRights.afterLookup(Action.PUT_OBJECT, Action.GET_OBJECT));
         return new RequestContext(
-                s3.gateway,
+                s3.gateway.metadata(),
+                s3.gateway.storage(),
+                s3.gateway.ids(),
                 authorization,
                 sender,
                 callers.find(sender, callers.user("alice").join(), UserThrottle.NONE)
@@ -55,9 +57,9 @@ class RequestAuthorizationTest {
                 new ArrayList<>());
     }
 
-    private static List<CompletableFuture<?>> effects(RequestContext call) {
+    private List<CompletableFuture<?>> effects(RequestContext call) {
         return List.of(
-                new PutObject().run(call),
+                new PutObject(s3.gateway.keys()).run(call),
                 call.updateBucket(bucket -> bucket.withDocument("tagging", "")),
                 call.users().replace(null, new User("carol", "Carol")),
                 call.settings().replace("role", "r", null, "{}"),

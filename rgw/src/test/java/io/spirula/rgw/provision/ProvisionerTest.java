@@ -91,7 +91,15 @@ class ProvisionerTest {
     }
 
     private Provisioner on(S3Fixture gateway, List<Declared> declared) {
-        return new Provisioner(gateway.gateway, UserDefaults.NONE, declared, identity, null);
+        return new Provisioner(
+                gateway.gateway.metadata(),
+                gateway.gateway.storage().pools(),
+                gateway.gateway.keys(),
+                gateway.gateway.ids(),
+                UserDefaults.NONE,
+                declared,
+                identity,
+                null);
     }
 
     private List<String> apply(String file) {
@@ -319,7 +327,16 @@ class ProvisionerTest {
     void aStartWithdrawsOnlyIfItHasAFile() {
         start(FILE, "root").join();
 
-        new StartupProvisioning(s3.gateway, s3.reactor, UserDefaults.NONE, List.of(), "")
+        new StartupProvisioning(
+                        s3.gateway.metadata(),
+                        s3.gateway.storage(),
+                        s3.gateway.keys(),
+                        s3.gateway.ids(),
+                        s3.gateway.background(),
+                        s3.reactor,
+                        UserDefaults.NONE,
+                        List.of(),
+                        "")
                 .applyWithRoot(new User.AccessKey("root", "secret-of-root", "", true))
                 .join();
         assertThat(status("app", "GET", "/photos")).isEqualTo(200);
@@ -658,7 +675,16 @@ class ProvisionerTest {
     }
 
     private CompletableFuture<Void> start(String file, String rootKey) {
-        return new StartupProvisioning(s3.gateway, s3.reactor, UserDefaults.NONE, parse(file), "/etc/s3.yaml")
+        return new StartupProvisioning(
+                        s3.gateway.metadata(),
+                        s3.gateway.storage(),
+                        s3.gateway.keys(),
+                        s3.gateway.ids(),
+                        s3.gateway.background(),
+                        s3.reactor,
+                        UserDefaults.NONE,
+                        parse(file),
+                        "/etc/s3.yaml")
                 .applyWithRoot(new User.AccessKey(rootKey, "secret-of-" + rootKey, "", true));
     }
 

@@ -9,7 +9,7 @@ import io.spirula.rgw.replication.send.ReplicationAgent;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.s3.S3Fixture.Answer;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
-import io.spirula.rgw.sync.MultisiteAgent;
+import io.spirula.rgw.sync.OpenZone;
 import io.spirula.rgw.sync.SyncLimits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ public final class InMemoryReplication {
         source.send("PUT", "/bkt");
         target.send("PUT", "/copy");
         replaceTarget(true);
-        MultisiteAgent.open(
+        OpenZone.open(
                         source.gateway,
                         source.reactor,
                         (to, key, body, time) -> new CompletableFuture<>(),
@@ -94,7 +94,14 @@ public final class InMemoryReplication {
             gateway.now = source.now;
             gateways.add(gateway);
         }
-        var agent = new ReplicationAgent(gateway.gateway, source.reactor, this::send, ServerSideEncryption::ofStored);
+        var agent = new ReplicationAgent(
+                gateway.gateway.metadata(),
+                gateway.gateway.storage(),
+                gateway.gateway.ids(),
+                gateway.gateway.background(),
+                source.reactor,
+                this::send,
+                (source, version) -> ServerSideEncryption.ofStored(gateway.gateway.keys(), source, version));
         agent.start();
         return agent;
     }

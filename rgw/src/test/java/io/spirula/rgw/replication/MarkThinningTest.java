@@ -21,7 +21,10 @@ class MarkThinningTest {
     MarkThinningTest() {
         s3.send("PUT", "/bkt");
         log = new ReplicationLog(
-                s3.gateway, requireNonNull(s3.gateway.buckets().find("", "bkt").join()));
+                s3.gateway.metadata(),
+                s3.gateway.store(),
+                s3.gateway.ids(),
+                requireNonNull(s3.gateway.buckets().find("", "bkt").join()));
     }
 
     /** Returns the sort key of the version with a number. Newer versions have higher numbers. */

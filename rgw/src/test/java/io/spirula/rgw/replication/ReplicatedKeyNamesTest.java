@@ -28,7 +28,10 @@ class ReplicatedKeyNamesTest {
 
     private List<ReplicationMark> marks(String key) {
         return new ReplicationLog(
-                        s3.gateway, s3.gateway.buckets().find("", "bkt").join())
+                        s3.gateway.metadata(),
+                        s3.gateway.store(),
+                        s3.gateway.ids(),
+                        s3.gateway.buckets().find("", "bkt").join())
                 .marksOf(Bytes.of(key), 10)
                 .join();
     }

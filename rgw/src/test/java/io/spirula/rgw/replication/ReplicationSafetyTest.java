@@ -57,7 +57,9 @@ class ReplicationSafetyTest {
         link.start(s3);
         link.pass(10);
 
-        new BucketAdmin(s3.gateway).purge(bucket(), line -> {}).join();
+        new BucketAdmin(s3.gateway.metadata(), s3.gateway.storage(), s3.gateway.ids())
+                .purge(bucket(), line -> {})
+                .join();
         link.pass(10);
 
         assertThat(s3.send("HEAD", "/bkt/a").status()).isEqualTo(404);
@@ -182,7 +184,14 @@ class ReplicationSafetyTest {
 
     private List<String> verify() {
         List<String> found = new ArrayList<>();
-        CompletableFuture<Long> done = BucketLink.open(s3.gateway, bucket(), link::send, ServerSideEncryption::ofStored)
+        CompletableFuture<Long> done = BucketLink.open(
+                        s3.gateway.metadata(),
+                        s3.gateway.storage(),
+                        s3.gateway.ids(),
+                        s3.gateway.background(),
+                        bucket(),
+                        link::send,
+                        (source, version) -> ServerSideEncryption.ofStored(s3.gateway.keys(), source, version))
                 .thenCompose(opened -> ReplicaVerifier.run(
                         opened, "", ReplicaVerifier.Depth.METADATA, finding -> found.add(finding.detail())));
         s3.reactor.runUntil(Duration.ZERO, done::isDone);

@@ -302,7 +302,7 @@ class AdminApiTest {
 
     @Test
     void theZoneShowsItsStatusAndNotItsSecret() {
-        ZoneConfigStore store = new ZoneConfigStore(s3.gateway.root());
+        ZoneConfigStore store = new ZoneConfigStore(s3.gateway.metadata().root());
         SyncBacklog backlog = new SyncBacklog(
                 9_000, 2, 50, 4_000, 0, List.of(new SyncBacklog.BucketBacklog("photos", 2, 4_000, "")), List.of());
         store.put(ZoneConfigStore.SELF, new RealmMembership.ZoneIdentity("west", "SYNCKEY", "SYNCSECRET"))

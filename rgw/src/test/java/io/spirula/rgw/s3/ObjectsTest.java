@@ -180,7 +180,8 @@ class ObjectsTest {
         assertThat(put("lock", "y".repeat(100_000), "if-none-match", "*").status())
                 .isEqualTo(412);
 
-        assertThat(s3.gateway.garbageCollector().collect(false).join()).isEqualTo(new Result(0, 0));
+        assertThat(s3.gateway.storage().garbageCollector().collect(false).join())
+                .isEqualTo(new Result(0, 0));
         assertThat(s3.send("GET", "/bucket/lock").body()).isEqualTo(data);
     }
 

@@ -208,7 +208,7 @@ class QuotaTest {
         setBucketQuota(-1, 10);
         setUserQuota(-1, 10);
         List<WeakReference<Bucket>> seen = new ArrayList<>();
-        s3.gateway.observe((bucket, cause, kind, key, version, change) -> {
+        s3.gateway.storage().observe((bucket, cause, kind, key, version, change) -> {
             seen.add(new WeakReference<>(bucket));
             return () -> {};
         });

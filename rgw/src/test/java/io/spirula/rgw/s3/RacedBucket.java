@@ -110,7 +110,7 @@ final class RacedBucket {
     /** Describes all that clients can see, without ids and times. Fails if a version's data cannot be read. */
     List<String> state() {
         Bucket bucket = requireNonNull(second.gateway.buckets().find("", "bkt").join());
-        BucketObjects objects = second.gateway.objects(bucket);
+        BucketObjects objects = second.gateway.storage().objects(bucket);
         ObjectListing.Query all = ObjectListing.Query.first(Bytes.EMPTY, 100);
         List<String> state = new ArrayList<>(List.of(bucket.versioning() + " "
                 + bucket.documents().keySet() + objects.usage().join()));

@@ -80,7 +80,7 @@ class RequestRacesTest {
             background(
                     "garbage collection",
                     EXPIRATION,
-                    s3 -> s3.gateway.garbageCollector().collect(false)),
+                    s3 -> s3.gateway.storage().garbageCollector().collect(false)),
             lifecycle(EXPIRATION));
 
     private static final List<Action> OF_BUCKET = List.of(
@@ -147,7 +147,13 @@ class RequestRacesTest {
         return background(
                 rule.substring(1, rule.indexOf('>')),
                 rule,
-                s3 -> new LifecycleWorker(s3.gateway, Duration.ofDays(1)).processAll());
+                s3 -> new LifecycleWorker(
+                                s3.gateway.metadata(),
+                                s3.gateway.storage(),
+                                s3.gateway.ids(),
+                                s3.gateway.background(),
+                                Duration.ofDays(1))
+                        .processAll());
     }
 
     /** A background task may leave its work to its next pass. */
@@ -195,7 +201,7 @@ class RequestRacesTest {
             if (calls <= step) {
                 runSecond();
             }
-            bucket.second.gateway.garbageCollector().collect(true).join();
+            bucket.second.gateway.storage().garbageCollector().collect(true).join();
             return new Outcome(result, answer, seen, bucket.state());
         }
     }

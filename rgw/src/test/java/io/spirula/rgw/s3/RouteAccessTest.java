@@ -3,7 +3,11 @@ package io.spirula.rgw.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.rgw.notification.EndpointCheck;
+import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.operation.GatewayApi;
+import io.spirula.rgw.s3.logging.AccessLog;
+import io.spirula.rgw.s3.logging.LogObjectWriter;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.User;
 import io.spirula.rgw.storage.UserSettingNames;
 import io.spirula.rgw.xml.XmlElement;
@@ -39,7 +43,15 @@ class RouteAccessTest {
             "<LegalHold><Status>ON</Status></LegalHold>");
 
     static Set<String> routes() {
-        return new Routes(Runnable::run, GatewayApi.ALL, S3Fixture.WEB_IDENTITY, EndpointCheck.NONE, 0)
+        GatewayStorageLayer gateway = new S3Fixture().gateway;
+        var log = new AccessLog(new LogObjectWriter(
+                gateway.metadata(),
+                gateway.storage(),
+                gateway.keys(),
+                gateway.ids(),
+                gateway.background(),
+                new Authorizer()));
+        return new Routes(gateway, Runnable::run, GatewayApi.ALL, S3Fixture.WEB_IDENTITY, EndpointCheck.NONE, log)
                 .all()
                 .keySet();
     }

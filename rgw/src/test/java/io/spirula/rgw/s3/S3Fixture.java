@@ -149,12 +149,12 @@ public final class S3Fixture {
 
     /** Returns another gateway on this store, with other settings of encryption. */
     public S3Fixture restartedWith(EncryptionSettings encryption) {
-        return new S3Fixture(store, gateway.uniqueName().hashCode(), OPTIONS, encryption, EndpointCheck.NONE);
+        return new S3Fixture(store, gateway.ids().unique().hashCode(), OPTIONS, encryption, EndpointCheck.NONE);
     }
 
     /** Returns another gateway on this store, with other options. */
     public S3Fixture restartedWith(S3ServiceOptions options) {
-        return new S3Fixture(store, gateway.uniqueName().hashCode(), options);
+        return new S3Fixture(store, gateway.ids().unique().hashCode(), options);
     }
 
     private S3Fixture(MemoryStore store, int seed, S3ServiceOptions options) {
@@ -177,7 +177,7 @@ public final class S3Fixture {
         service = new S3Service(
                 gateway,
                 reactor,
-                new Authenticator(new CredentialLookup(gateway), clock),
+                new Authenticator(new CredentialLookup(gateway.users(), gateway.keyRing(), gateway.ids()), clock),
                 new RequestTargetParser(List.of("s3.example"), List.of("web.example")),
                 options,
                 List::of,
@@ -186,7 +186,9 @@ public final class S3Fixture {
 
     /** Lets uploaders own their objects in all present and future buckets, as on Ceph. */
     public void chooseUploaderOwnership() {
-        DefaultOwnership.UPLOADER.storeEverywhere(gateway).join();
+        DefaultOwnership.UPLOADER
+                .storeEverywhere(gateway.buckets(), gateway.settings())
+                .join();
     }
 
     /** Adds a user whose access key is the user's id. */

@@ -8,7 +8,7 @@ import io.spirula.rgw.s3.S3Fixture.Answer;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
-import io.spirula.rgw.sync.MultisiteAgent;
+import io.spirula.rgw.sync.OpenZone;
 import io.spirula.rgw.sync.SyncLimits;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
@@ -39,7 +39,7 @@ class ZoneRulesTest {
         store.put(ZoneConfigStore.PERIOD, period).join();
         store.put(ZoneConfigStore.SELF, new RealmMembership.ZoneIdentity("e", "key", "secret"))
                 .join();
-        MultisiteAgent.open(
+        OpenZone.open(
                         s3.gateway,
                         s3.reactor,
                         (url, header, body, timeout) -> new CompletableFuture<>(),

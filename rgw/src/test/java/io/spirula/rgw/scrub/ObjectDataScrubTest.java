@@ -24,6 +24,7 @@ class ObjectDataScrubTest {
         s3.send("PUT", "/bucket");
         s3.sendAs("alice", "PUT", "/bucket/large", "x".repeat(StoredDataReader.RANGE_BYTES + 10));
         BlobRef blob = requireNonNull(requireNonNull(s3.gateway
+                        .storage()
                         .objects(bucket())
                         .find(Bytes.of("large"), null)
                         .join())
@@ -50,7 +51,11 @@ class ObjectDataScrubTest {
     private void runAfter(int days) {
         s3.now = s3.now.plus(Duration.ofDays(days));
         var scrub = new ObjectDataScrub(
-                s3.gateway, s3.reactor, line -> CompletableFuture.completedFuture(reported.add(line)));
+                s3.gateway.buckets(),
+                s3.gateway.storage(),
+                s3.gateway.clock(),
+                s3.reactor,
+                line -> CompletableFuture.completedFuture(reported.add(line)));
         CompletableFuture<Void> done = scrub.runIfDue();
         s3.reactor.runUntil(Duration.ofMinutes(1), done::isDone);
         assertThat(done).isCompleted();
@@ -58,7 +63,7 @@ class ObjectDataScrubTest {
 
     @Test
     void aScrubNamesTheDamagedVersions() {
-        ObjectDataScrub.now(s3.gateway, bucket(), reported::add).join();
+        ObjectDataScrub.now(s3.gateway.storage(), bucket(), reported::add).join();
         assertThat(reported)
                 .singleElement()
                 .asString()

@@ -49,7 +49,7 @@ class BucketRegistryTest {
 
         switch (step) {
             case COLLECT_GARBAGE ->
-                stale.gateway.garbageCollector().collect(true).join();
+                stale.gateway.storage().garbageCollector().collect(true).join();
             case CREATE_AGAIN -> other.send("PUT", "/bucket");
             case ACKNOWLEDGE -> other.gateway.buckets().removeSealed(old).join();
         }
@@ -63,7 +63,7 @@ class BucketRegistryTest {
     private static void deleteWithoutNotice(S3Fixture s3, Bucket bucket) {
         Clock clock = s3.reactor.clock();
         var root = new CachedTable(
-                s3.store.table(GatewayStorageLayer.ROOT),
+                s3.store.table(GatewayMetadata.ROOT),
                 new LocalCacheInvalidationChannel(),
                 clock,
                 new CacheCounters(),
@@ -99,7 +99,7 @@ class BucketRegistryTest {
         s3.sendAs("alice", "PUT", "/bucket/old?legal-hold", "<LegalHold><Status>ON</Status></LegalHold>");
         s3.sendAs("alice", "PUT", "/bucket/new", "data");
         for (String key : List.of("old", "new")) {
-            assertThat(s3.gateway.objects(plain).delete(Bytes.of(key), null, "alice", version -> {}))
+            assertThat(s3.gateway.storage().objects(plain).delete(Bytes.of(key), null, "alice", version -> {}))
                     .isCompletedExceptionally();
             assertThat(s3.send("GET", "/bucket/" + key).body()).isEqualTo("data");
         }

@@ -30,7 +30,9 @@ class CollectedUploadTest {
     @BeforeEach
     void createBucket() {
         s3.send("PUT", "/bucket");
-        objects = s3.gateway.objects(s3.gateway.buckets().find("", "bucket").join());
+        objects = s3.gateway
+                .storage()
+                .objects(s3.gateway.buckets().find("", "bucket").join());
     }
 
     /** A body of two pieces. All garbage is collected before the second one. */
@@ -40,7 +42,7 @@ class CollectedUploadTest {
         @Override
         public CompletableFuture<Bytes> next() {
             if (++calls == 2) {
-                GarbageCollector collector = s3.gateway.garbageCollector();
+                GarbageCollector collector = s3.gateway.storage().garbageCollector();
                 collector
                         .list(true, waiting -> blobs.addAll(waiting.blobs().keySet()))
                         .join();
@@ -73,7 +75,7 @@ class CollectedUploadTest {
                 .isNotDone();
         assertThat(s3.store.blobs("STANDARD").read(blobs.getFirst(), 1, 0, 1)).isCompleted();
 
-        s3.gateway.garbageCollector().collect(true).join();
+        s3.gateway.storage().garbageCollector().collect(true).join();
 
         assertThat(s3.store.blobs("STANDARD").read(blobs.getFirst(), 1, 0, 1)).isCompletedExceptionally();
     }
@@ -83,7 +85,7 @@ class CollectedUploadTest {
         s3.slow.isRepeated = change -> change.values().containsKey(BucketIndexEntry.CELL);
         String data = "x".repeat(BlobWriter.INLINE_BYTES + 1);
         assertThat(s3.sendAs("alice", "PUT", "/bucket/key", data).code()).isEqualTo("SlowDown");
-        s3.gateway.garbageCollector().collect(true).join();
+        s3.gateway.storage().garbageCollector().collect(true).join();
         assertThat(s3.send("GET", "/bucket/key").body()).isEqualTo(data);
     }
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class GarbageCollectorTest {
     private final S3Fixture s3 = new S3Fixture();
-    private final GarbageCollector collector = s3.gateway.garbageCollector();
+    private final GarbageCollector collector = s3.gateway.storage().garbageCollector();
 
     private void leaveGarbage(String bucket, int objects) {
         s3.send("PUT", bucket);

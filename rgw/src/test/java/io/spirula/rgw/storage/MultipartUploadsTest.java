@@ -27,7 +27,7 @@ class MultipartUploadsTest {
     void startUpload() {
         s3.send("PUT", "/bucket");
         bucket = s3.gateway.buckets().find("", "bucket").join();
-        uploads = s3.gateway.objects(bucket).uploads();
+        uploads = s3.gateway.storage().objects(bucket).uploads();
         NewObjectMetadata draft = new NewObjectMetadata("alice", "STANDARD", 0, Bytes.EMPTY, Map.of(), Map::of);
         upload = uploads.start(KEY, draft, "alice").join();
         putPart(1, "data");
@@ -82,7 +82,7 @@ class MultipartUploadsTest {
     @Test
     void aLatePartIsCollectedIfTheGatewayFailsToRemoveIt() {
         UploadedPart[] late = new UploadedPart[1];
-        s3.gateway.garbageCollector().collect(false).join(); // It leaves the parts of running uploads alone.
+        s3.gateway.storage().garbageCollector().collect(false).join(); // It leaves the parts of running uploads alone.
         complete(() -> {
             late[0] = putPart(2, "late");
             s3.slow.beforeScan = section -> {
@@ -90,7 +90,7 @@ class MultipartUploadsTest {
             };
         });
         s3.slow.beforeScan = section -> {};
-        s3.gateway.garbageCollector().collect(false).join();
+        s3.gateway.storage().garbageCollector().collect(false).join();
         assertNoPartIsLeft();
         assertThat(s3.store.blobs("STANDARD").read(late[0].blob().id(), 0, 0, 1))
                 .isCompletedExceptionally();

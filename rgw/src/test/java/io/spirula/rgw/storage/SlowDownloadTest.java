@@ -49,8 +49,8 @@ class SlowDownloadTest {
         } else {
             s3.sendAs("alice", "PUT", "/bucket/key", DATA);
         }
-        BucketObjects objects = reading.objects(
-                requireNonNull(reading.buckets().find("", "bucket").join()));
+        BucketObjects objects = reading.storage()
+                .objects(requireNonNull(reading.buckets().find("", "bucket").join()));
         ObjectVersion version = requireNonNull(objects.find(KEY, null).join());
         ByteSource download =
                 objects.read(KEY, version, null, 0, version.size()).join();
@@ -60,7 +60,7 @@ class SlowDownloadTest {
 
     private long collectAfter(Duration time, GatewayStorageLayer gateway) {
         s3.now = s3.now.plus(time);
-        return gateway.garbageCollector().collect(false).join().removed();
+        return gateway.storage().garbageCollector().collect(false).join().removed();
     }
 
     @ParameterizedTest
@@ -69,7 +69,7 @@ class SlowDownloadTest {
         ByteSource download = downloadOfDeleted(inParts);
         s3.send("DELETE", "/bucket");
         assertThat(collectAfter(DELAY.multipliedBy(5), reading)).isZero();
-        reading.garbageCollector().postponeForDownloads(DELAY).join();
+        reading.storage().garbageCollector().postponeForDownloads(DELAY).join();
         assertThat(ByteAccumulator.all(download, _ -> {}).join()).isEqualTo(Bytes.of(DATA));
         assertThat(collectAfter(DELAY, reading)).isOne();
     }
@@ -84,7 +84,7 @@ class SlowDownloadTest {
         for (int i = 0; i < 20; i++) {
             assertThat(collectAfter(GarbageCollector.postponePeriod(DELAY), other))
                     .isZero();
-            reading.garbageCollector().postponeForDownloads(DELAY).join();
+            reading.storage().garbageCollector().postponeForDownloads(DELAY).join();
         }
         download.close();
         assertThat(collectAfter(DELAY, other)).isOne();
@@ -96,7 +96,7 @@ class SlowDownloadTest {
         s3.sendAs("alice", "PUT", "/bucket/key", DATA);
         s3.send("DELETE", "/bucket/key");
         assertThat(collectAfter(Duration.ofHours(2), reading)).isOne();
-        reading.garbageCollector().postponeForDownloads(DELAY).join();
+        reading.storage().garbageCollector().postponeForDownloads(DELAY).join();
         assertThat(collectAfter(Duration.ZERO, reading)).isOne();
     }
 

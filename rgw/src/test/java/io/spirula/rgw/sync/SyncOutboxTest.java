@@ -20,8 +20,14 @@ class SyncOutboxTest {
     void aWaitingChangeDoesNotKeepTheDocumentsOfItsBucket() {
         S3Fixture s3 = new S3Fixture();
         s3.send("PUT", "/bucket");
-        RealmView zones =
-                new RealmView(s3.gateway, s3.reactor, (_, _, _, _) -> new CompletableFuture<>(), (_, _) -> {});
+        RealmView zones = new RealmView(
+                s3.gateway.metadata(),
+                s3.gateway.storage(),
+                s3.gateway.ids(),
+                s3.gateway.background(),
+                s3.reactor,
+                (_, _, _, _) -> new CompletableFuture<>(),
+                (_, _) -> {});
         SyncOutbox outbox = new SyncOutbox(zones, zones.link("other"), SyncLimits.DEFAULT);
         WeakReference<String> rules = addChange(s3, outbox);
 
@@ -44,8 +50,14 @@ class SyncOutboxTest {
                 .get("etag");
         String part = "<Part><PartNumber>1</PartNumber><ETag>" + etag + "</ETag></Part>";
         s3.sendAs("alice", "POST", upload, "<CompleteMultipartUpload>" + part + "</CompleteMultipartUpload>");
-        RealmView zones =
-                new RealmView(s3.gateway, s3.reactor, (_, _, _, _) -> new CompletableFuture<>(), (_, _) -> {});
+        RealmView zones = new RealmView(
+                s3.gateway.metadata(),
+                s3.gateway.storage(),
+                s3.gateway.ids(),
+                s3.gateway.background(),
+                s3.reactor,
+                (_, _, _, _) -> new CompletableFuture<>(),
+                (_, _) -> {});
         BucketReplica replica = zones.replica(
                 requireNonNull(s3.gateway.buckets().find("", "bucket").join()));
 

@@ -21,8 +21,14 @@ class SyncRpcServerTest {
     private static final String SECRET = "secret-of-alice";
 
     private final S3Fixture s3 = new S3Fixture();
-    private final RealmView zones =
-            new RealmView(s3.gateway, s3.reactor, (_, _, _, _) -> new CompletableFuture<>(), (_, _) -> {});
+    private final RealmView zones = new RealmView(
+            s3.gateway.metadata(),
+            s3.gateway.storage(),
+            s3.gateway.ids(),
+            s3.gateway.background(),
+            s3.reactor,
+            (_, _, _, _) -> new CompletableFuture<>(),
+            (_, _) -> {});
 
     SyncRpcServerTest() {
         s3.gateway

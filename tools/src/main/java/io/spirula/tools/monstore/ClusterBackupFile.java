@@ -21,7 +21,7 @@ import io.spirula.librados.RadosException;
 import io.spirula.mon.backup.MonStoreBackup;
 import io.spirula.rgw.admin.GatewayMetadataBackup;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.rados.GatewayPools;
 import io.spirula.rgw.store.rados.RadosStore;
@@ -75,8 +75,7 @@ public record ClusterBackupFile(
         try (RadosStore store =
                 RadosStore.open(rados, environment, RadosStoreSettings.DEFAULT).join()) {
             store.metadataCopy().requireOriginal().join(); // A backup without the users must not replace one with them.
-            return GatewayMetadataBackup.take(store.table(GatewayStorageLayer.ROOT))
-                    .join();
+            return GatewayMetadataBackup.take(store.table(GatewayMetadata.ROOT)).join();
         } catch (CompletionException e) {
             if (Futures.cause(e) instanceof StoreException.TableOrBlobNotFound) {
                 return null; // The pool is that of Ceph's own gateway.

@@ -50,7 +50,10 @@ final class AccessCommands {
         String owner = session.text(session.has("account-id") ? "account-id" : "tenant");
         String name = session.required("role-name");
         Role role = session.await(
-                "could not revoke sessions: ", () -> new SessionRevocation(session.gateway()).revokeRole(owner, name));
+                "could not revoke sessions: ",
+                () -> new SessionRevocation(
+                                session.metadata().users(), session.metadata().settings(), session.ids())
+                        .revokeRole(owner, name));
         session.out().println("ended the sessions of " + role.arn());
     }
 
@@ -64,7 +67,7 @@ final class AccessCommands {
             Bucket bucket = session.bucket();
             session.await(
                     "ERROR: ",
-                    () -> session.gateway().buckets().update(bucket, now -> {
+                    () -> session.metadata().buckets().update(bucket, now -> {
                         S3Error.INVALID_REQUEST.throwIf(
                                 wanted == AccessRules.S3 && AccessRules.ofPolicy(now) == AccessRules.MINIO,
                                 "The bucket's imported policy would change its meaning. Delete it first, or send it again.");
@@ -81,7 +84,7 @@ final class AccessCommands {
     private static void showOwnership(AdminInvocation session) {
         Optional<DefaultOwnership> chosen = session.has("bucket")
                 ? Optional.of(DefaultOwnership.of(session.bucket()))
-                : Futures.await(DefaultOwnership.chosen(session.gateway()));
+                : Futures.await(DefaultOwnership.chosen(session.metadata().settings()));
         session.showObject("ownership", out -> {
             out.put("object_owner", chosen.orElse(DefaultOwnership.BUCKET_OWNER).toString());
             if (session.has("bucket")) {
@@ -100,9 +103,12 @@ final class AccessCommands {
 
         if (session.has("bucket")) {
             Bucket bucket = session.bucket();
-            session.await("ERROR: ", () -> session.gateway().buckets().update(bucket, wanted::chosenFor));
+            session.await("ERROR: ", () -> session.metadata().buckets().update(bucket, wanted::chosenFor));
         } else {
-            session.await("ERROR: ", () -> wanted.storeEverywhere(session.gateway()));
+            session.await(
+                    "ERROR: ",
+                    () -> wanted.storeEverywhere(
+                            session.metadata().buckets(), session.metadata().settings()));
         }
         showOwnership(session);
     }

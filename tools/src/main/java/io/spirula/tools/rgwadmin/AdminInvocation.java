@@ -11,8 +11,14 @@ import io.spirula.rgw.admin.BucketAdmin;
 import io.spirula.rgw.admin.UserAdmin;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.EncryptionKeys;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
+import io.spirula.rgw.storage.ObjectStorage;
+import io.spirula.rgw.stream.BackgroundTasks;
 import io.spirula.rgw.sync.MultisiteAgent;
+import io.spirula.rgw.sync.OpenZone;
+import io.spirula.rgw.usage.UsageLog;
 import io.spirula.rgw.xml.XmlFormatter;
 import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.ZoneConfigStore;
@@ -33,7 +39,7 @@ import java.util.stream.Stream;
  * @param err for messages that accompany a success
  */
 record AdminInvocation(
-        MultisiteAgent site,
+        OpenZone zone,
         UserAdmin users,
         AdminParameters parameters,
         Config config,
@@ -46,16 +52,40 @@ record AdminInvocation(
         InputStream open() throws IOException;
     }
 
-    GatewayStorageLayer gateway() {
-        return site.gateway();
+    MultisiteAgent site() {
+        return zone.site();
+    }
+
+    GatewayMetadata metadata() {
+        return zone.gateway().metadata();
+    }
+
+    ObjectStorage storage() {
+        return zone.gateway().storage();
+    }
+
+    EncryptionKeys keys() {
+        return zone.gateway().keys();
+    }
+
+    IdGenerator ids() {
+        return zone.gateway().ids();
+    }
+
+    BackgroundTasks background() {
+        return zone.gateway().background();
+    }
+
+    UsageLog usageLog() {
+        return zone.gateway().usageLog();
     }
 
     BucketAdmin buckets() {
-        return new BucketAdmin(gateway());
+        return new BucketAdmin(metadata(), storage(), ids());
     }
 
     ZoneConfigStore store() {
-        return site.store();
+        return site().store();
     }
 
     /** Reads the current period and the identity of this zone. */
@@ -79,7 +109,7 @@ record AdminInvocation(
 
     /** Returns a copy of this invocation in which the option {@code name} is set to {@code value}. */
     AdminInvocation withParameter(String name, String value) {
-        return new AdminInvocation(site, users, parameters.with(name, value), config, environment, in, out, err);
+        return new AdminInvocation(zone, users, parameters.with(name, value), config, environment, in, out, err);
     }
 
     /**

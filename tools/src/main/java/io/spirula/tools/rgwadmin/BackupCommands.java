@@ -5,7 +5,6 @@ import io.spirula.common.kms.WrappingKey;
 import io.spirula.common.types.Errno;
 import io.spirula.rgw.admin.GatewayMetadataBackup;
 import io.spirula.rgw.iam.SessionEpochs;
-import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.User;
 import io.spirula.tools.CommandFailed;
 import io.spirula.tools.monstore.ClusterBackupFile;
@@ -45,10 +44,10 @@ final class BackupCommands {
         session.required("uid");
         String id = session.parameters().user();
         GatewayMetadataBackup backup =
-                Futures.await(read(session).decrypted(session.gateway().keyRing()));
-        User user = new SessionEpochs(session.gateway())
+                Futures.await(read(session).decrypted(session.metadata().keyRing()));
+        User user = new SessionEpochs(session.ids())
                 .renewed(CommandFailed.found(backup.user(id), "ERROR: the backup has no user " + id));
-        if (!Futures.await(session.gateway().users().replace(null, user))) {
+        if (!Futures.await(session.metadata().users().replace(null, user))) {
             throw new CommandFailed(
                     Errno.EEXIST,
                     "ERROR: user " + id + " exists, or another user has one of its keys or its e-mail address");
@@ -58,23 +57,25 @@ final class BackupCommands {
 
     private static void restoreAll(AdminInvocation session) {
         GatewayMetadataBackup backup = read(session);
-        GatewayStorageLayer gateway = session.gateway();
         if (!session.site().membership().isMaster()) {
             throw CommandFailed.invalid("ERROR: the master zone decides on users and buckets: restore them there");
         }
-        boolean isEmpty = Futures.await(gateway.users().list("", 1)).isEmpty()
-                && Futures.await(gateway.buckets().list("", "", 1)).isEmpty();
+        boolean isEmpty = Futures.await(session.metadata().users().list("", 1)).isEmpty()
+                && Futures.await(session.metadata().buckets().list("", "", 1)).isEmpty();
         if (!isEmpty && !session.isForced()) {
             throw new CommandFailed(
                     Errno.EEXIST,
                     "ERROR: the gateway has users or buckets;"
                             + " --yes-i-really-mean-it adds those that have been removed since the backup");
         }
-        if (!session.isForced() && Futures.await(backup.isOfAnotherZone(gateway))) {
+        if (!session.isForced()
+                && Futures.await(backup.isOfAnotherZone(session.metadata().buckets()))) {
             throw CommandFailed.invalid("ERROR: the backup is of a zone whose objects this cluster does not have:"
                     + " join the realm as a new zone. With --yes-i-really-mean-it, this cluster acts as that zone");
         }
-        session.out().println("restored " + Futures.await(backup.restore(gateway)));
+        session.out()
+                .println("restored "
+                        + Futures.await(backup.restore(session.metadata(), session.storage(), session.ids())));
         if (Futures.await(session.store().isRestoredMaster(session.membership()))) {
             session.out().println(RESTORED_MASTER);
         }

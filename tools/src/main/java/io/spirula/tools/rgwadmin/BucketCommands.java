@@ -111,11 +111,11 @@ final class BucketCommands {
         Formatter out = session.formatter().openArray("objects");
         boolean more = true;
         while (more && left > 0) {
-            ObjectListing page = Futures.await(session.gateway()
+            ObjectListing page = Futures.await(session.storage()
                     .objects(bucket)
                     .list(new ObjectListing.Query(Bytes.EMPTY, Bytes.EMPTY, after, null, (int) Math.min(PAGE, left))));
             OwnerDisplayNames owners = Futures.await(OwnerDisplayNames.find(
-                    session.gateway().users(),
+                    session.metadata().users(),
                     page.entries().stream().map(e -> e.version().owner()).toList()));
             page.entries().forEach(entry -> object(entry, owners, out));
             left -= page.entries().size();
@@ -178,7 +178,13 @@ final class BucketCommands {
     private static void check(AdminInvocation session) {
         Bucket bucket = session.bucket();
         Formatter out = session.formatter();
-        BucketCheck check = new BucketCheck(session.gateway(), bucket, session.parameters(), session.err()::println);
+        BucketCheck check = new BucketCheck(
+                session.metadata(),
+                session.storage(),
+                session.ids(),
+                bucket,
+                session.parameters(),
+                session.err()::println);
         boolean isIntact = session.await("ERROR: ", () -> check.run(out));
         session.print(out);
         if (!isIntact) {
@@ -197,7 +203,7 @@ final class BucketCommands {
         List<User> page;
         do {
             page = parameters.user().isEmpty()
-                    ? Futures.await(session.gateway().users().list(last, PAGE))
+                    ? Futures.await(session.metadata().users().list(last, PAGE))
                     : List.of(new User(parameters.user(), ""));
             for (User user : page) {
                 last = user.id();
@@ -212,7 +218,7 @@ final class BucketCommands {
     }
 
     private static void buckets(AdminInvocation session, User user, Formatter out) {
-        BucketRegistry buckets = session.gateway().buckets();
+        BucketRegistry buckets = session.metadata().buckets();
         Futures.await(buckets.each(
                 user,
                 bucket -> buckets.usage(bucket)

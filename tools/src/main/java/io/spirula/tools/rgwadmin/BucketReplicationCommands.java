@@ -13,7 +13,6 @@ import io.spirula.rgw.replication.send.ReplicaVerifier;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.s3.replication.BucketReplication;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.xml.XmlElement;
 import io.spirula.rgw.xml.XmlWriter;
 import io.spirula.tools.CommandFailed;
@@ -53,8 +52,8 @@ final class BucketReplicationCommands {
                         "bucket replication resync --bucket=photos",
                         "Send whatever the target lacks, and repeat failed changes now.")
                 .runs(session -> {
-                    String now = session.gateway().clock().now().toString();
-                    Futures.await(session.gateway()
+                    String now = session.ids().clock().now().toString();
+                    Futures.await(session.metadata()
                             .buckets()
                             .update(
                                     replicated(session),
@@ -65,7 +64,7 @@ final class BucketReplicationCommands {
     /** Returns the buckets that have a configuration, without their other documents. */
     static List<Bucket> replicatedBuckets(AdminInvocation session) {
         List<Bucket> found = new ArrayList<>();
-        Futures.await(session.gateway().buckets().each(bucket -> {
+        Futures.await(session.metadata().buckets().each(bucket -> {
             if (bucket.document(ReplicationConfiguration.DOCUMENT) != null) {
                 found.add(ReplicationConfiguration.brief(bucket));
             }
@@ -111,10 +110,10 @@ final class BucketReplicationCommands {
         String text = session.await(
                 "ERROR: ",
                 () -> BucketReplication.check(
-                        session.gateway(), session.gateway().settings(), bucket, document));
+                        session.metadata().buckets(), session.metadata().settings(), bucket, document));
         if (!session.isForced()) {
             Bucket planned = ReplicationConfiguration.store(
-                    bucket, text, session.gateway().clock().steadyNow());
+                    bucket, text, session.ids().clock().steadyNow());
             withLink(
                     session,
                     planned,
@@ -125,12 +124,12 @@ final class BucketReplicationCommands {
     }
 
     private static void store(AdminInvocation session, Bucket bucket, @Nullable String text) {
-        GatewayStorageLayer gateway = session.gateway();
-        Futures.await(gateway.buckets()
+        Futures.await(session.metadata()
+                .buckets()
                 .update(
                         bucket,
                         now -> ReplicationConfiguration.store(
-                                now, text, gateway.clock().steadyNow())));
+                                now, text, session.ids().clock().steadyNow())));
     }
 
     private static <T> T withLink(
@@ -139,7 +138,14 @@ final class BucketReplicationCommands {
         try (HttpS3Transport transport = new HttpS3Transport(new HttpClient(reactor))) {
             return session.await(
                     failure,
-                    () -> BucketLink.open(session.gateway(), bucket, transport, ServerSideEncryption::ofStored)
+                    () -> BucketLink.open(
+                                    session.metadata(),
+                                    session.storage(),
+                                    session.ids(),
+                                    session.background(),
+                                    bucket,
+                                    transport,
+                                    (source, version) -> ServerSideEncryption.ofStored(session.keys(), source, version))
                             .thenComposeAsync(work, reactor));
         } catch (S3ClientException e) {
             throw new CommandFailed(failure + e.getMessage());
@@ -148,20 +154,22 @@ final class BucketReplicationCommands {
 
     private static void status(AdminInvocation session) {
         if (session.has("bucket")) {
-            ReplicationStatus status = Futures.await(ReplicationStatus.count(session.gateway(), sent(session)));
+            ReplicationStatus status = Futures.await(
+                    ReplicationStatus.count(session.metadata(), session.storage(), session.ids(), sent(session)));
             session.showObject(
-                    "bucket", out -> status.write(out, session.gateway().clock().now()));
+                    "bucket", out -> status.write(out, session.ids().clock().now()));
             return;
         }
         List<ReplicationStatus> all = replicatedBuckets(session).stream()
                 .filter(session.site()::sendsToTarget)
-                .map(bucket -> Futures.await(ReplicationStatus.count(session.gateway(), bucket)))
+                .map(bucket -> Futures.await(
+                        ReplicationStatus.count(session.metadata(), session.storage(), session.ids(), bucket)))
                 .toList();
         session.show(out -> out.objects(
                 "buckets",
                 "bucket",
                 all,
-                status -> status.write(out, session.gateway().clock().now())));
+                status -> status.write(out, session.ids().clock().now())));
     }
 
     private static void verify(AdminInvocation session) {

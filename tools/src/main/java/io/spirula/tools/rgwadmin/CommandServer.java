@@ -8,7 +8,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.daemon.GatewayReactor;
 import io.spirula.rgw.daemon.StandaloneAdministration;
-import io.spirula.rgw.sync.MultisiteAgent;
+import io.spirula.rgw.sync.OpenZone;
 import io.spirula.tools.CommandFailed;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -131,7 +131,7 @@ public final class CommandServer {
         }
     }
 
-    private void open(Config config, AdminArguments arguments, Consumer<MultisiteAgent> command) {
+    private void open(Config config, AdminArguments arguments, Consumer<OpenZone> command) {
         if (arguments.command().name().equals("gc process")
                 && arguments.parameters().isOn("include-all")) {
             throw new CommandFailed(

@@ -32,7 +32,8 @@ final class IamImportCommand {
         String file = session.required("infile");
         IamExport export = IamExport.read(Path.of(file));
 
-        ImportTarget target = Futures.await(ImportTarget.read(session.gateway()));
+        ImportTarget target = Futures.await(
+                ImportTarget.read(session.metadata().users(), session.metadata().settings()));
         User root = target.users().get(User.FIRST);
         if (root == null || !root.settings().containsKey(UserSettingNames.LISTS_ALL_BUCKETS)) {
             throw CommandFailed.invalid("ERROR: the buckets of MinIO's users belong to a root, which only a"

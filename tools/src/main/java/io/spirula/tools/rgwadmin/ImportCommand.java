@@ -62,7 +62,7 @@ final class ImportCommand {
                 tagCheck(session),
                 session.parameters().isOn("remove-deleted"),
                 session.isForced());
-        try (S3Import run = new S3Import(source, session.site(), options, session.out(), session.err())) {
+        try (S3Import run = new S3Import(source, session.zone(), options, session.out(), session.err())) {
             boolean complete = session.has("bucket") || session.has("source-bucket")
                     ? run.importBucket(
                             session.required(session.has("source-bucket") ? "source-bucket" : "bucket"),
@@ -115,7 +115,7 @@ final class ImportCommand {
     }
 
     private static User user(AdminInvocation session, String id) {
-        return CommandFailed.found(Futures.await(session.gateway().users().find(id)), "ERROR: there is no user " + id);
+        return CommandFailed.found(Futures.await(session.metadata().users().find(id)), "ERROR: there is no user " + id);
     }
 
     private static int inRange(String option, long value, int max) {

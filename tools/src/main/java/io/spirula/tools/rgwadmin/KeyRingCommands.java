@@ -75,14 +75,14 @@ final class KeyRingCommands {
     }
 
     private static void restore(AdminInvocation session) {
-        KeyRing ring = session.gateway().keyRing();
+        KeyRing ring = session.metadata().keyRing();
         KeySet before = Futures.await(ring.store().read());
         KeySet after = Futures.await(BackupCommands.read(session).keys(ring).thenCompose(ring::importKeys));
         session.out().println("added " + (after.keys().size() - before.keys().size()) + " keys, which only decrypt");
     }
 
     private static void show(AdminInvocation session) {
-        KeyRing ring = session.gateway().keyRing();
+        KeyRing ring = session.metadata().keyRing();
         KeySet keys = Futures.await(ring.store().read());
         List<KeyZone> zones = session.site().keyZones();
         session.showObject("keyring", out -> {

@@ -18,7 +18,6 @@ import io.spirula.rgw.s3.object.HttpTime;
 import io.spirula.rgw.s3.object.StorageClasses;
 import io.spirula.rgw.scrub.ObjectDataScrub;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.file.FileStore;
 import io.spirula.rgw.store.rados.GatewayPools;
@@ -96,19 +95,28 @@ final class MaintenanceCommands {
     }
 
     private static void migrate(AdminInvocation session) {
-        GatewayStorageLayer gateway = session.gateway();
         String name = session.has("storage-class") ? session.text("storage-class") : PoolMigration.STANDARD;
         if (!StorageClasses.exists(
-                session.has("placement-id") ? ZoneCommands.placement(session) : gateway.placement(), name)) {
+                session.has("placement-id")
+                        ? ZoneCommands.placement(session)
+                        : session.storage().pools().placement(),
+                name)) {
             throw CommandFailed.invalid("ERROR: there is no storage class " + name);
         }
         Duration uploadWait = session.has("upload-wait")
                 ? ConfigValueParser.span("--upload-wait", session.text("upload-wait"))
                 : PoolMigration.UPLOAD_WAIT;
-        PoolMigration migration = Futures.await(PoolMigration.plan(gateway, name, dataPool(session), line -> {
-            session.out().println(line);
-            session.out().flush();
-        }));
+        PoolMigration migration = Futures.await(PoolMigration.plan(
+                session.metadata(),
+                session.storage(),
+                session.ids(),
+                session.background(),
+                name,
+                dataPool(session),
+                line -> {
+                    session.out().println(line);
+                    session.out().flush();
+                }));
         Futures.await(migration.checkSpace(_ -> {}));
         if (!session.parameters().isOn("dry-run")) {
             Futures.await(migration.run(uploadWait));
@@ -125,7 +133,7 @@ final class MaintenanceCommands {
         if (!pool.matches("[\\w.-]{1,120}")) {
             throw CommandFailed.invalid("ERROR: --data-pool must name a pool with letters, digits, '.', '-' and '_'");
         }
-        Futures.await(session.gateway().checkPool(pool));
+        Futures.await(session.storage().pools().check(pool));
         return pool;
     }
 
@@ -139,7 +147,7 @@ final class MaintenanceCommands {
         if (!name.matches("\\w[\\w-]{0,63}")) {
             throw CommandFailed.invalid("ERROR: --storage-class must have up to 64 letters, digits, '-' and '_'");
         }
-        if (pool != null && session.gateway().store() instanceof RadosStore store) {
+        if (pool != null && session.storage().store() instanceof RadosStore store) {
             Futures.await(ClusterAccess.latestOsdMap(store.client())
                     .thenCompose(map -> GatewayPools.adopt(store.client(), map, pool)));
         }
@@ -151,9 +159,10 @@ final class MaintenanceCommands {
 
     private static void collectGarbage(AdminInvocation session) {
         boolean all = session.parameters().isOn("include-all");
-        PackMaintenance packs = new PackMaintenance(session.gateway(), PackSettings.of(session.config()));
+        PackMaintenance packs = new PackMaintenance(
+                session.metadata().buckets(), session.storage(), session.ids(), PackSettings.of(session.config()));
         try {
-            Futures.await(session.gateway().garbageCollector().collect(all));
+            Futures.await(session.storage().garbageCollector().collect(all));
         } finally {
             Futures.await(all ? packs.runAllNow() : packs.run());
         }
@@ -161,7 +170,7 @@ final class MaintenanceCommands {
 
     private static void listGarbage(AdminInvocation session) {
         Formatter out = session.formatter().openArray("entries");
-        Futures.await(session.gateway()
+        Futures.await(session.storage()
                 .garbageCollector()
                 .list(session.parameters().isOn("include-all"), garbage -> {
                     out.openObject("chain_info")
@@ -186,12 +195,12 @@ final class MaintenanceCommands {
      * objects.
      */
     private static void scrub(AdminInvocation session) {
-        if (!session.has("bucket") && session.gateway().store() instanceof FileStore files) {
+        if (!session.has("bucket") && session.storage().store() instanceof FileStore files) {
             files.scrubDatabase();
         }
         LongAdder damaged = new LongAdder();
         Function<Bucket, CompletableFuture<Void>> scrub =
-                bucket -> ObjectDataScrub.now(session.gateway(), bucket, line -> {
+                bucket -> ObjectDataScrub.now(session.storage(), bucket, line -> {
                             damaged.increment();
                             session.out().println(line.replaceAll("\\p{Cntrl}", "?"));
                         })
@@ -200,30 +209,33 @@ final class MaintenanceCommands {
         Futures.await(
                 session.has("bucket")
                         ? scrub.apply(session.bucket())
-                        : session.gateway().buckets().each(scrub));
+                        : session.metadata().buckets().each(scrub));
         if (damaged.sum() > 0) {
             throw new CommandFailed(Errno.EIO, "ERROR: versions whose data cannot be read: " + damaged.sum());
         }
     }
 
     private static CompletableFuture<Void> rescue(AdminInvocation session, Bucket bucket) {
-        return new PackMaintenance(session.gateway()).rescue(bucket).thenAccept(moved -> {
-            if (moved > 0) {
-                session.out()
-                        .println("bucket " + bucket.qualifiedName() + ": moved " + moved
-                                + " intact versions out of damaged packs");
-            }
-        });
+        return new PackMaintenance(session.metadata().buckets(), session.storage(), session.ids())
+                .rescue(bucket)
+                .thenAccept(moved -> {
+                    if (moved > 0) {
+                        session.out()
+                                .println("bucket " + bucket.qualifiedName() + ": moved " + moved
+                                        + " intact versions out of damaged packs");
+                    }
+                });
     }
 
     private static LifecycleWorker lifecycle(AdminInvocation session) {
-        return new LifecycleWorker(session.gateway(), Duration.ofDays(1));
+        return new LifecycleWorker(
+                session.metadata(), session.storage(), session.ids(), session.background(), Duration.ofDays(1));
     }
 
     /** Lists the buckets that have lifecycle rules, with the result of their last processing. */
     private static void listLifecycles(AdminInvocation session) {
         Formatter out = session.formatter().openArray("lifecycle_list");
-        Futures.await(session.gateway().buckets().each(bucket -> {
+        Futures.await(session.metadata().buckets().each(bucket -> {
             if (bucket.document(LifecycleConfiguration.DOCUMENT) == null) {
                 return CompletableFuture.completedFuture(null);
             }
@@ -263,7 +275,7 @@ final class MaintenanceCommands {
                 parameters.categories(),
                 parameters.isOn("show-log-entries", true),
                 parameters.isOn("show-log-sum", true));
-        session.show(out -> Futures.await(document.write(session.gateway().usageLog(), out)));
+        session.show(out -> Futures.await(document.write(session.usageLog(), out)));
     }
 
     /**
@@ -275,13 +287,15 @@ final class MaintenanceCommands {
         if (filter.equals(UsageFilter.ALL) && !session.isForced()) {
             throw new CommandFailed(warning + "\ndo you really mean it? (requires --yes-i-really-mean-it)");
         }
-        Futures.await(session.gateway().usageLog().trim(filter));
+        Futures.await(session.usageLog().trim(filter));
     }
 
     /** Prints the keys of a metadata section, such as {@code user} or {@code bucket}. */
     static void listNames(AdminInvocation session, String section, String failure) {
         session.show(out -> session.await(
-                failure, () -> new MetadataAdmin(session.gateway()).list(section, session.parameters(), out)));
+                failure,
+                () -> new MetadataAdmin(session.metadata(), session.storage(), session.ids())
+                        .list(section, session.parameters(), out)));
     }
 
     private static void showMetadata(AdminInvocation session) {
@@ -289,7 +303,8 @@ final class MaintenanceCommands {
         if (key.isEmpty()) {
             throw new CommandFailed(Errno.EOPNOTSUPP, "ERROR: can't get key: (95) Operation not supported");
         }
-        session.show(out ->
-                session.await("ERROR: can't get key: ", () -> new MetadataAdmin(session.gateway()).write(key, out)));
+        session.show(out -> session.await(
+                "ERROR: can't get key: ",
+                () -> new MetadataAdmin(session.metadata(), session.storage(), session.ids()).write(key, out)));
     }
 }

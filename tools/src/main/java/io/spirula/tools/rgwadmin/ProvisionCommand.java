@@ -74,7 +74,7 @@ final class ProvisionCommand {
                 input.text,
                 (kind, name) -> input.variables.getOrDefault(variable(kind, name), ""));
         Futures.await(new DeclaredSecrets(declared, false)
-                .requireSafeOrStored(session.gateway().users()));
+                .requireSafeOrStored(session.metadata().users()));
         String path = input.variables.getOrDefault(PATH, FileIdentity.pathOf(""));
         apply(session, declared, new FileIdentity(path, session.isForced()));
     }
@@ -88,8 +88,15 @@ final class ProvisionCommand {
         if (!session.membership().isMaster()) {
             throw CommandFailed.invalid("ERROR: users and buckets come from the master zone: provision them there");
         }
-        Provisioner provisioner =
-                new Provisioner(session.gateway(), session.users().defaults(), declared, file, null);
+        Provisioner provisioner = new Provisioner(
+                session.metadata(),
+                session.storage().pools(),
+                session.keys(),
+                session.ids(),
+                session.users().defaults(),
+                declared,
+                file,
+                null);
         List<PlanReport> reports = new ArrayList<>();
         boolean isDryRun = session.parameters().isOn("dry-run");
         try {

@@ -6,7 +6,7 @@ import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.UserDocument;
 import io.spirula.rgw.ratelimit.RateLimit;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.Quota;
 import io.spirula.rgw.storage.User;
 import io.spirula.tools.CommandFailed;
@@ -114,16 +114,15 @@ final class QuotaAndRateLimitCommands {
     }
 
     private static @Nullable String global(AdminInvocation session, String name) {
-        return Futures.await(session.gateway().settings().find(GatewayStorageLayer.GLOBAL, name));
+        return Futures.await(session.metadata().settings().find(GatewayMetadata.GLOBAL, name));
     }
 
     static void changeGlobal(AdminInvocation session, String name, UnaryOperator<@Nullable String> change) {
         boolean done;
         do {
             String before = global(session, name);
-            done = Futures.await(session.gateway()
-                    .settings()
-                    .replace(GatewayStorageLayer.GLOBAL, name, before, change.apply(before)));
+            done = Futures.await(
+                    session.metadata().settings().replace(GatewayMetadata.GLOBAL, name, before, change.apply(before)));
         } while (!done);
     }
 

@@ -34,7 +34,7 @@ import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.file.FileStore;
 import io.spirula.rgw.store.rados.RadosStore;
 import io.spirula.rgw.store.rados.RadosStoreSettings;
-import io.spirula.rgw.sync.MultisiteAgent;
+import io.spirula.rgw.sync.OpenZone;
 import io.spirula.rgw.sync.SyncLimits;
 import io.spirula.tools.CommandFailed;
 import io.spirula.tools.ToolSupport;
@@ -104,7 +104,7 @@ public final class RadosgwAdmin {
 
     /** Opens the gateway's store while a command runs. */
     interface StoreOpener {
-        void open(Config config, AdminArguments arguments, Consumer<MultisiteAgent> command);
+        void open(Config config, AdminArguments arguments, Consumer<OpenZone> command);
     }
 
     public static void main(String[] args) {
@@ -166,9 +166,10 @@ public final class RadosgwAdmin {
                                     out)));
                 case AdminAction.OnGateway action -> {
                     UserAdmin.UserDefaults defaults = UserAdmin.UserDefaults.of(config);
-                    stores.open(config, arguments, site -> {
-                        UserAdmin users = new UserAdmin(site.gateway(), defaults);
-                        var session = new AdminInvocation(site, users, given, config, environment, in, out, err);
+                    stores.open(config, arguments, zone -> {
+                        GatewayStorageLayer gateway = zone.gateway();
+                        UserAdmin users = new UserAdmin(gateway.metadata(), gateway.storage(), gateway.ids(), defaults);
+                        var session = new AdminInvocation(zone, users, given, config, environment, in, out, err);
                         if (!name.startsWith("realm ")) {
                             StagingPeriodLookup.requireOwnRealm(session);
                         }
@@ -249,7 +250,7 @@ public final class RadosgwAdmin {
         return words;
     }
 
-    private static void open(Config config, AdminArguments arguments, Consumer<MultisiteAgent> command) {
+    private static void open(Config config, AdminArguments arguments, Consumer<OpenZone> command) {
         String name = arguments.parameters().get("standalone");
         if (name != null) {
             Path directory = Path.of(name);
@@ -279,7 +280,7 @@ public final class RadosgwAdmin {
     }
 
     /** Runs a command on an open store, whose futures complete on {@code reactor}. */
-    static void runOn(GatewayStore store, NettyReactor reactor, Config config, Consumer<MultisiteAgent> command) {
+    static void runOn(GatewayStore store, NettyReactor reactor, Config config, Consumer<OpenZone> command) {
         runOn(store, reactor, config, EncryptionSettings.of(config), command);
     }
 
@@ -288,21 +289,23 @@ public final class RadosgwAdmin {
             NettyReactor reactor,
             Config config,
             EncryptionSettings encryption,
-            Consumer<MultisiteAgent> command) {
+            Consumer<OpenZone> command) {
         try (HttpZoneTransport otherZones = new HttpZoneTransport(reactor, config.get(RGW_VERIFY_SSL))) {
-            MultisiteAgent site = Futures.await(GatewayStorageLayer.open(
+            OpenZone zone = Futures.await(GatewayStorageLayer.open(
                             store,
                             reactor.clock(),
                             new SecureRandom(),
                             config.get(RGW_GC_OBJ_MIN_WAIT),
                             encryption,
                             reactor)
-                    .thenCompose(gateway -> MultisiteAgent.open(
-                            gateway, reactor, new SyncPause(store).ofZones(otherZones, reactor), SyncLimits.DEFAULT)));
+                    .thenCompose(opened -> OpenZone.open(
+                            opened, reactor, new SyncPause(store).ofZones(otherZones, reactor), SyncLimits.DEFAULT)));
+            GatewayStorageLayer gateway = zone.gateway();
             // An import writes small objects as fast as a gateway does.
-            Packer packer = Packer.start(site.gateway(), reactor, PackSettings.of(config));
+            Packer packer = Packer.start(
+                    gateway.storage(), gateway.ids(), gateway.background(), reactor, PackSettings.of(config));
             try (packer) {
-                command.accept(site);
+                command.accept(zone);
             }
         }
     }

@@ -15,7 +15,7 @@ import io.spirula.common.format.Formatter;
 import io.spirula.common.types.Errno;
 import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.ZoneDocument;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.sync.PeriodAdmin;
 import io.spirula.rgw.zone.Period;
@@ -121,7 +121,7 @@ final class RealmCommands {
      */
     private static void protectPools(AdminInvocation session) {
         try {
-            Futures.await(session.gateway().store().protectPools());
+            Futures.await(session.storage().store().protectPools());
         } catch (StoreException e) {
             session.err().println("WARNING: do not delete the pools default.rgw.*; " + e.getMessage());
         }
@@ -277,7 +277,7 @@ final class RealmCommands {
 
     private static void printPeriod(AdminInvocation session, Period period, boolean isDraft) {
         Map<String, String> global =
-                Futures.await(session.gateway().settings().list(GatewayStorageLayer.GLOBAL, "", MAX_GLOBAL));
+                Futures.await(session.metadata().settings().list(GatewayMetadata.GLOBAL, "", MAX_GLOBAL));
         session.show(out -> ZoneDocument.period(out, period, isDraft, global));
     }
 

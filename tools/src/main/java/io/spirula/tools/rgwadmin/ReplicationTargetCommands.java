@@ -49,14 +49,14 @@ final class ReplicationTargetCommands {
     }
 
     private static List<ReplicationTarget> all(AdminInvocation session) {
-        return Futures.await(ReplicationTarget.list(session.gateway().settings()));
+        return Futures.await(ReplicationTarget.list(session.metadata().settings()));
     }
 
     /** Returns the target that {@code --target} names. Fails if there is none. */
     static ReplicationTarget find(AdminInvocation session) {
         String name = name(session);
         return CommandFailed.found(
-                Futures.await(ReplicationTarget.find(session.gateway().settings(), name)),
+                Futures.await(ReplicationTarget.find(session.metadata().settings(), name)),
                 "ERROR: there is no replication target " + name);
     }
 
@@ -164,7 +164,7 @@ final class ReplicationTargetCommands {
             String name,
             @Nullable ReplicationTarget before,
             @Nullable ReplicationTarget after) {
-        if (!Futures.await(ReplicationTarget.replace(session.gateway().settings(), name, before, after))) {
+        if (!Futures.await(ReplicationTarget.replace(session.metadata().settings(), name, before, after))) {
             throw new CommandFailed(Errno.EAGAIN, "ERROR: another command has just changed the target; try again");
         }
     }

@@ -67,7 +67,7 @@ final class StandaloneBackupCommands implements StoreBackups.Observer {
     }
 
     private void create(AdminInvocation session) {
-        if (!(session.gateway().store() instanceof FileStore store)) {
+        if (!(session.storage().store() instanceof FileStore store)) {
             throw CommandFailed.invalid("ERROR: 'backup create' needs --standalone; ceph-monstore-tool backs up"
                     + " the users and buckets of a cluster");
         }
@@ -83,7 +83,7 @@ final class StandaloneBackupCommands implements StoreBackups.Observer {
     }
 
     private static void resume(AdminInvocation session) {
-        if (session.gateway().store() instanceof FileStore store
+        if (session.storage().store() instanceof FileStore store
                 && store.backups().isSyncPaused()) {
             boolean wasMaster = Futures.await(session.store().markRestored());
             store.backups().resumeSync();

@@ -331,10 +331,10 @@ final class SyncPolicyCommands {
 
     private static void changeBucket(
             AdminInvocation session, Bucket bucket, String document, UnaryOperator<@Nullable String> edit) {
-        String revision = session.gateway().uniqueName();
+        String revision = session.ids().unique();
         UnaryOperator<Bucket> change = old -> old.withDocument(document, edit.apply(old.document(document)))
                 .withDocument(SyncPolicy.REVISION, revision);
-        Futures.await(session.gateway().buckets().update(bucket, change));
+        Futures.await(session.metadata().buckets().update(bucket, change));
     }
 
     private static void showGroups(AdminInvocation session) {

@@ -44,7 +44,7 @@ record SyncStatusCommands(
 
     private static SyncStatusCommands of(AdminInvocation session) {
         RealmMembership membership = session.membership();
-        long nowMs = session.gateway().clock().now().toEpochMilli();
+        long nowMs = session.ids().clock().now().toEpochMilli();
         return new SyncStatusCommands(
                 session, membership, membership.period(), membership.self().id(), nowMs);
     }

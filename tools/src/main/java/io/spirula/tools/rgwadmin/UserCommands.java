@@ -99,7 +99,7 @@ final class UserCommands {
     }
 
     private static AccountAdmin accounts(AdminInvocation session) {
-        return new AccountAdmin(session.gateway());
+        return new AccountAdmin(session.metadata(), session.ids());
     }
 
     /**
@@ -149,10 +149,10 @@ final class UserCommands {
             throw CommandFailed.invalid("ERROR: uid not specified");
         }
         User user = CommandFailed.found(
-                Futures.await(session.gateway().users().find(parameters.user())),
+                Futures.await(session.metadata().users().find(parameters.user())),
                 "User has not been initialized or user does not exist");
-        StorageUsage usage = Futures.await(session.gateway().buckets().usage(user));
-        String now = TimeFormats.utc(session.gateway().clock().now());
+        StorageUsage usage = Futures.await(session.metadata().buckets().usage(user));
+        String now = TimeFormats.utc(session.ids().clock().now());
         session.print(session.formatter()
                 .openObject("result")
                 .openObject("stats")

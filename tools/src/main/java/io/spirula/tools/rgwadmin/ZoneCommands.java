@@ -74,8 +74,8 @@ final class ZoneCommands {
                 .runs(s -> StagingPeriodLookup.list(
                         s, self(s).id(), "zones", draft(s).zones().stream().map(Period.Zone::name)));
         commands.add("zone placement list", "Show the pools of all placement targets.")
-                .runs(s -> s.show(
-                        out -> ZoneDocument.placementPools(out, s.gateway().placement())));
+                .runs(s -> s.show(out ->
+                        ZoneDocument.placementPools(out, s.storage().pools().placement())));
         commands.add("zone placement get --placement-id=default-placement", "Show the pools of a placement target.")
                 .runs(s -> s.show(out -> ZoneDocument.placementPool(out, placement(s))));
     }
@@ -87,7 +87,7 @@ final class ZoneCommands {
         if (!session.text("placement-id").equals(ZoneDocument.PLACEMENT)) {
             throw CommandFailed.invalid("ERROR: --placement-id must be " + ZoneDocument.PLACEMENT);
         }
-        return session.gateway().placement();
+        return session.storage().pools().placement();
     }
 
     /** Returns this zone. Fails if the options name another one. */
@@ -157,7 +157,8 @@ final class ZoneCommands {
                 old.id(),
                 key.path("access_key").asText(old.accessKey()),
                 key.path("secret_key").asText(old.secretKey()));
-        edited.requireSame(out -> ZoneDocument.zone(out, session.gateway().placement(), draft(session), self));
+        edited.requireSame(
+                out -> ZoneDocument.zone(out, session.storage().pools().placement(), draft(session), self));
         Futures.await(session.store().put(ZoneConfigStore.SELF, self));
         print(session, zone);
     }
@@ -235,7 +236,7 @@ final class ZoneCommands {
      */
     private static void print(AdminInvocation session, Period.Zone zone) {
         if (zone.id().equals(self(session).id())) {
-            printZone(session, session.gateway().placement());
+            printZone(session, session.storage().pools().placement());
         } else {
             ZoneGroupCommands.print(session, draft(session).groupOf(zone.id()));
         }

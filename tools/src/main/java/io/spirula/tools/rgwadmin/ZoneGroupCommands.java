@@ -72,7 +72,7 @@ final class ZoneGroupCommands {
                     all.stream().map(Period.ZoneGroup::name));
         });
         commands.add("zonegroup placement list", "Show the placement targets with their storage classes.")
-                .runs(s -> listTargets(s, s.gateway().placement()));
+                .runs(s -> listTargets(s, s.storage().pools().placement()));
         commands.add("zonegroup placement get --placement-id=default-placement", "Show a placement target.")
                 .runs(s -> s.show(
                         out -> ZoneDocument.placementTarget(out, "placement_targets", ZoneCommands.placement(s))));
@@ -174,7 +174,8 @@ final class ZoneGroupCommands {
         }
         Period changed = draft(session).with(group);
         Period draft = wanted.path("is_master").asBoolean() ? changed.withMasterGroup(group) : changed;
-        edited.requireSame(out -> ZoneDocument.group(out, session.gateway().placement(), draft, group));
+        edited.requireSame(
+                out -> ZoneDocument.group(out, session.storage().pools().placement(), draft, group));
         save(session, draft);
         print(session, group);
     }
@@ -243,7 +244,7 @@ final class ZoneGroupCommands {
         session.err()
                 .println(
                         "NOTE: the storage class changes only with 'zone placement " + (pool == null ? "rm'" : "add'"));
-        listTargets(session, session.gateway().placement().withPools(pools));
+        listTargets(session, session.storage().pools().placement().withPools(pools));
     }
 
     private static void listTargets(AdminInvocation session, StorageClassPlacement placement) {
@@ -256,6 +257,6 @@ final class ZoneGroupCommands {
     }
 
     static void print(AdminInvocation session, Period.ZoneGroup group) {
-        session.show(out -> ZoneDocument.group(out, session.gateway().placement(), draft(session), group));
+        session.show(out -> ZoneDocument.group(out, session.storage().pools().placement(), draft(session), group));
     }
 }

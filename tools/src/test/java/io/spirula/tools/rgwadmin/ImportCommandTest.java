@@ -9,7 +9,7 @@ import io.spirula.it.support.Tier;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.crypt.EncryptAllRecord;
 import io.spirula.rgw.keyring.KeyRing;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.xml.XmlElement;
 import io.spirula.tools.rgwadmin.TestGateway.Reply;
@@ -506,6 +506,7 @@ class ImportCommandTest {
     @Test
     void anImportDuringAnUpgradeGivesTheObjectsToTheBucketsOwner() {
         target.layer
+                .metadata()
                 .root()
                 .commit(new RowCompareAndSet(KeyRing.MASTER_KEY_ROW)
                         .replace(KeyRing.MASTER_KEY, null, Bytes.of("ab".repeat(32))))
@@ -736,7 +737,7 @@ class ImportCommandTest {
     @Test
     void objectsAreEncryptedIfTheGatewaysOfTheZoneEncryptAll() {
         source.put("/bkt/a", "text");
-        new EncryptAllRecord(target.store.table(GatewayStorageLayer.ROOT))
+        new EncryptAllRecord(target.store.table(GatewayMetadata.ROOT))
                 .write("AES256")
                 .join();
         assertThat(run()).endsWith("= 0");

@@ -87,7 +87,7 @@ final class TestGateway implements Clock, AutoCloseable {
         service = new S3Service(
                 layer,
                 reactor,
-                new Authenticator(new CredentialLookup(layer), this),
+                new Authenticator(new CredentialLookup(layer.users(), layer.keyRing(), layer.ids()), this),
                 new RequestTargetParser(List.of(), List.of()),
                 S3ServiceOptions.DEFAULT);
         frontend = HttpServer.listen(

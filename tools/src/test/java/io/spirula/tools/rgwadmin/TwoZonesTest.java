@@ -14,12 +14,14 @@ import io.spirula.rgw.admin.GatewayMetadataBackup;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.Versioning;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.MemoryStore;
 import io.spirula.rgw.store.file.FileStore;
 import io.spirula.rgw.sync.MultisiteAgent;
+import io.spirula.rgw.sync.OpenZone;
 import io.spirula.rgw.sync.SyncLimits;
 import io.spirula.rgw.sync.ZoneTransport;
 import io.spirula.rgw.zone.SyncBacklog;
@@ -119,8 +121,11 @@ class TwoZonesTest {
     }
 
     private MultisiteAgent open(GatewayStorageLayer zone) {
-        return MultisiteAgent.open(
-                        zone, time, (url, header, body, timeout) -> post(url, header, body), SyncLimits.DEFAULT)
+        return connect(zone).site();
+    }
+
+    private OpenZone connect(GatewayStorageLayer zone) {
+        return OpenZone.open(zone, time, (url, header, body, timeout) -> post(url, header, body), SyncLimits.DEFAULT)
                 .join();
     }
 
@@ -145,7 +150,7 @@ class TwoZonesTest {
                 Map.of(),
                 out,
                 out,
-                (config, arguments, command) -> command.accept(open(zone)));
+                (config, arguments, command) -> command.accept(connect(zone)));
         return said.toString(UTF_8) + "= " + code;
     }
 
@@ -166,11 +171,11 @@ class TwoZonesTest {
 
     /** Replaces the master by a backup from before the user "late", which only the other zone then has. */
     private GatewayStorageLayer restoredMaster() {
-        var backup = GatewayMetadataBackup.take(east.store().table(GatewayStorageLayer.ROOT))
+        var backup = GatewayMetadataBackup.take(east.store().table(GatewayMetadata.ROOT))
                 .join();
         run(west, NEW_USER);
         GatewayStorageLayer restored = start("http://east");
-        backup.restore(restored).join();
+        backup.restore(restored.metadata(), restored.storage(), restored.ids()).join();
         return restored;
     }
 
@@ -194,9 +199,9 @@ class TwoZonesTest {
             throws IOException {
         try (FileStore store = FileStore.open(directory, time, false)) {
             GatewayStorageLayer restored = start("http://east", store);
-            GatewayMetadataBackup.take(east.store().table(GatewayStorageLayer.ROOT))
+            GatewayMetadataBackup.take(east.store().table(GatewayMetadata.ROOT))
                     .join()
-                    .restore(restored)
+                    .restore(restored.metadata(), restored.storage(), restored.ids())
                     .join();
             open(restored).store().remove(ZoneConfigStore.RESTORED).join(); // A copy of the files has no such mark.
         }
@@ -284,8 +289,9 @@ class TwoZonesTest {
     private static Bucket createBucket(GatewayStorageLayer zone, String region) {
         Bucket draft =
                 new Bucket("", "photos", "", "sync", Instant.EPOCH, Versioning.OFF, false, Bytes.EMPTY, Map.of());
-        return requireNonNull(
-                zone.buckets().create(zone.replication().locate(draft, region)).join());
+        return requireNonNull(zone.buckets()
+                .create(zone.metadata().multisite().callbacks().locate(draft, region))
+                .join());
     }
 
     @Test

@@ -11,12 +11,14 @@ import io.spirula.common.stream.ByteSource;
 import io.spirula.it.support.Tier;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.NewObjectMetadata;
 import io.spirula.rgw.storage.Versioning;
 import io.spirula.rgw.store.MemoryStore;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.sync.MultisiteAgent;
+import io.spirula.rgw.sync.OpenZone;
 import io.spirula.rgw.sync.SyncLimits;
 import io.spirula.rgw.sync.ZoneTransport;
 import io.spirula.rgw.zone.Period;
@@ -73,9 +75,9 @@ class UpstreamAnswersTest {
                     new MemoryStore(), clock, new Random(1), Duration.ZERO, EncryptionSettings.DEFAULT)
             .join();
 
-    private final MultisiteAgent site = MultisiteAgent.open(
-                    gateway, new NoTimers(clock), new NoZones(), SyncLimits.DEFAULT)
+    private final OpenZone zone = OpenZone.open(gateway, new NoTimers(clock), new NoZones(), SyncLimits.DEFAULT)
             .join();
+    private final MultisiteAgent site = zone.site();
 
     /** A single zone starts no timer. */
     private record NoTimers(Clock clock) implements Reactor {
@@ -115,7 +117,7 @@ class UpstreamAnswersTest {
                 Map.of(),
                 new PrintStream(out, true, StandardCharsets.UTF_8),
                 new PrintStream(err, true, StandardCharsets.UTF_8),
-                (config, arguments, command) -> command.accept(site));
+                (config, arguments, command) -> command.accept(zone));
         StringBuilder answer = new StringBuilder();
         String text = out.toString(StandardCharsets.UTF_8);
         if (!text.startsWith("{") && !text.startsWith("[")) {
@@ -192,7 +194,7 @@ class UpstreamAnswersTest {
                             new MemoryStore(),
                             reactor,
                             config,
-                            agent -> delays.add(agent.gateway().garbageDelay())));
+                            opened -> delays.add(opened.gateway().storage().garbageDelay())));
         }
         assertThat(delays).containsExactly(Duration.ofDays(1));
     }
@@ -254,7 +256,8 @@ class UpstreamAnswersTest {
 
     private void store(String bucket, String key) {
         NewObjectMetadata draft = new NewObjectMetadata("u", "STANDARD", 5000, Bytes.EMPTY, Map.of(), Map::of);
-        gateway.objects(gateway.buckets().find("", bucket).join())
+        gateway.storage()
+                .objects(gateway.buckets().find("", bucket).join())
                 .put(Bytes.of(key), draft, ByteSource.of(Bytes.of("x".repeat(5000))), before -> {})
                 .join();
     }
@@ -273,7 +276,7 @@ class UpstreamAnswersTest {
                 Map.of(),
                 new PrintStream(out, true, StandardCharsets.UTF_8),
                 System.err,
-                (config, arguments, command) -> command.accept(site));
+                (config, arguments, command) -> command.accept(zone));
         assertThat(out.toString(StandardCharsets.UTF_8)).startsWith("""
                 <period_config>
                  <user quota>
@@ -285,7 +288,7 @@ class UpstreamAnswersTest {
     void aStorageClassGetsAPool() throws IOException {
         String cold = " --placement-id default-placement --storage-class COLD";
         Supplier<StorageClassPlacement> stored = () -> StorageClassPlacement.of(
-                gateway.settings().list(GatewayStorageLayer.GLOBAL, "", 10).join());
+                gateway.settings().list(GatewayMetadata.GLOBAL, "", 10).join());
 
         assertThat(run("zone placement add --data-pool ec" + cold))
                 .contains("\"COLD\":{\"data_pool\":\"ec\"},\"STANDARD\"");
@@ -536,9 +539,9 @@ class UpstreamAnswersTest {
         run("zone set --infile=" + file);
         assertThat(run("zone get")).contains("\"secret_key\":\"T\"");
         run("period update --commit");
-        assertThat(gateway.replication().isReadOnly()).isTrue();
+        assertThat(gateway.metadata().multisite().callbacks().isReadOnly()).isTrue();
         run("zone promote");
-        assertThat(gateway.replication().isReadOnly()).isFalse();
+        assertThat(gateway.metadata().multisite().callbacks().isReadOnly()).isFalse();
     }
 
     @Test

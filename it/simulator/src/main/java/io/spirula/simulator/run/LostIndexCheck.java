@@ -105,12 +105,18 @@ final class LostIndexCheck {
                 .send("PUT", target.path(), content.body())
                 .thenAccept(answer -> answer.expect(200, "a PUT"))
                 .thenCompose(_ -> packsNewObjects
-                        ? new PackMaintenance(writer.gateway(), work.packs).runAllNow()
+                        ? new PackMaintenance(
+                                        writer.gateway().buckets(),
+                                        writer.gateway().storage(),
+                                        writer.gateway().ids(),
+                                        work.packs)
+                                .runAllNow()
                         : CompletableFuture.allOf());
     }
 
     private CompletableFuture<Boolean> noteIfPacked(Bucket bucket, WorkloadObject target) {
         return session.gateway()
+                .storage()
                 .objects(bucket)
                 .find(target.name(), null)
                 .thenApply(version -> version != null && version.content().slot() != null && packed.add(target));
@@ -140,7 +146,12 @@ final class LostIndexCheck {
     }
 
     private CompletableFuture<Void> rebuild(Bucket bucket) {
-        var repair = new BucketIndexRepair(session.gateway(), bucket, new RepairProgress(session.host(), line -> {}));
+        var repair = new BucketIndexRepair(
+                session.gateway().metadata().multisite(),
+                session.gateway().storage(),
+                session.gateway().ids(),
+                bucket,
+                new RepairProgress(session.host(), line -> {}));
         return repair.rebuild(false)
                 .thenCompose(result -> repair.recount()
                         .thenCompose(x -> repair.eachDoubtful(Bytes.EMPTY, doubt -> {

@@ -3,6 +3,7 @@ package io.spirula.simulator.run;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.stream.AsyncLoop;
+import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.Table;
@@ -24,10 +25,12 @@ final class LostMetadataCheck {
             return CompletableFuture.allOf();
         }
 
-        return gateway.moveMetadataCopy()
+        return gateway.storage()
+                .pools()
+                .moveMetadataCopy()
                 .thenCompose(_ -> entries(gateway))
                 .thenCompose(before -> gateway.store()
-                        .dropTable(GatewayStorageLayer.ROOT)
+                        .dropTable(GatewayMetadata.ROOT)
                         .thenCompose(_ -> copy.recover(Optional.empty(), false))
                         .thenCompose(_ -> entries(gateway))
                         .thenAccept(after -> {
@@ -44,7 +47,8 @@ final class LostMetadataCheck {
         return AsyncLoop.each(
                         EnumSet.complementOf(EnumSet.of(TableSection.LAST_CHANGE)),
                         section -> ScanPosition.start(section)
-                                .eachPage(gateway.root(), 1000, page -> completedFuture(entries.addAll(page))))
+                                .eachPage(
+                                        gateway.metadata().root(), 1000, page -> completedFuture(entries.addAll(page))))
                 .thenApply(_ -> entries);
     }
 }

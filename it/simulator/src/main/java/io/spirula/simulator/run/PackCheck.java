@@ -38,7 +38,7 @@ record PackCheck(GatewayWorkload work, Map<GatewayWorkload.WorkloadObject, Gatew
                         describe(object.getKey().name(), object.getValue().body()))
                 .sorted()
                 .toList();
-        return new PackMaintenance(gateway, work.packs)
+        return new PackMaintenance(gateway.buckets(), gateway.storage(), gateway.ids(), work.packs)
                 .runAllNow()
                 .thenCompose(_ -> operator.async().ioCtx(work.dataPool))
                 .thenCompose(io -> GatewayWorkload.names(io.async(), ObjectCursor.START, new ArrayList<>()))

@@ -100,7 +100,8 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
         return AsyncLoop.whileTrue(
                         () -> openReactor(count).thenApply(opened -> reactors.add(opened) && reactors.size() < count))
                 .thenRun(() -> {
-                    packer = Packer.start(gateway(), host, work.packs);
+                    packer = Packer.start(
+                            gateway().storage(), gateway().ids(), gateway().background(), host, work.packs);
                     running = reactors.getFirst();
                 });
     }
@@ -128,14 +129,19 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
         }
         var toMain = new ReactorLink(new ThreadHandoff(host, random), new ThreadHandoff(host, random));
         GatewayStorageLayer layer = gateway().onReactor(store, names, toMain);
-        layer.replicate(
-                new MainReactorCallbacks(ObjectChangeObserver.NONE, gateway().replication(), toMain));
+        layer.metadata()
+                .multisite()
+                .connect(new MainReactorCallbacks(
+                        ObjectChangeObserver.NONE,
+                        gateway().metadata().multisite().callbacks(),
+                        toMain));
         return CompletableFuture.completedFuture(layer);
     }
 
     private S3Service newService(GatewayStorageLayer gateway) {
         gateway.enableCache();
-        var authenticator = new Authenticator(new CredentialLookup(gateway), host);
+        var authenticator =
+                new Authenticator(new CredentialLookup(gateway.users(), gateway.keyRing(), gateway.ids()), host);
         var addressing = new RequestTargetParser(List.of(), List.of());
         return reactors.isEmpty()
                 ? new S3Service(gateway, host, authenticator, addressing, S3ServiceOptions.DEFAULT)
@@ -167,7 +173,8 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
         host.schedule(Duration.ofMillis(random.nextInt(COMPACTION_MILLIS)), () -> {
             if (!stopped) {
                 compacting = true;
-                PackMaintenance packs = new PackMaintenance(gateway(), work.packs);
+                PackMaintenance packs = new PackMaintenance(
+                        gateway().buckets(), gateway().storage(), gateway().ids(), work.packs);
                 mayInterruptSoon();
                 cluster.simulation()
                         .whenDone(random.nextInt(3) == 0 ? packs.runAllNow() : packs.run(), (unused, error) -> {
@@ -207,7 +214,7 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
     private void keepDownloads() {
         host.schedule(GarbageCollector.postponePeriod(GARBAGE_DELAY), () -> {
             if (!stopped) {
-                var postponed = gateway().garbageCollector().postponeForDownloads(GARBAGE_DELAY);
+                var postponed = gateway().storage().garbageCollector().postponeForDownloads(GARBAGE_DELAY);
                 cluster.simulation().whenDone(postponed, (x, error) -> keepDownloads());
             }
         });
@@ -234,10 +241,11 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
         host.schedule(Duration.ofMillis(random.nextInt(COLLECTION_MILLIS)), () -> {
             if (!stopped) {
                 collecting = true;
-                cluster.simulation().whenDone(gateway().garbageCollector().collectKnown(), (x, error) -> {
-                    collecting = false;
-                    collect();
-                });
+                cluster.simulation()
+                        .whenDone(gateway().storage().garbageCollector().collectKnown(), (x, error) -> {
+                            collecting = false;
+                            collect();
+                        });
             }
         });
     }
@@ -431,7 +439,7 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
     private CompletableFuture<Boolean> replaceAndCollect(WorkloadObject target) {
         put(target, false);
         return AsyncLoop.pause(host, GARBAGE_DELAY.plus(RETRY))
-                .thenCompose(x -> gateway().garbageCollector().collect(false))
+                .thenCompose(x -> gateway().storage().garbageCollector().collect(false))
                 .handle((x, error) -> error == null);
     }
 

@@ -89,7 +89,14 @@ final class SimMigration {
 
     private void runCommand() {
         CompletableFuture<Void> command = open(cluster, host)
-                .thenCompose(gateway -> PoolMigration.plan(gateway, PoolMigration.STANDARD, otherPool(), this::printed))
+                .thenCompose(gateway -> PoolMigration.plan(
+                        gateway.metadata(),
+                        gateway.storage(),
+                        gateway.ids(),
+                        gateway.background(),
+                        PoolMigration.STANDARD,
+                        otherPool(),
+                        this::printed))
                 .thenCompose(migration -> migration.run(Duration.ZERO));
         cluster.simulation().whenDone(command, (_, error) -> {
             if (error == null) {
@@ -137,7 +144,8 @@ final class SimMigration {
                         throw new SimulationFailure("pool " + otherPool() + " has " + names + " instead of nothing");
                     }
                     return AsyncLoop.each(
-                            work.sessions, session -> session.gateway().refreshPlacement());
+                            work.sessions,
+                            session -> session.gateway().storage().pools().refresh());
                 });
     }
 

@@ -43,7 +43,8 @@ record BucketClient(S3Service service, Clock clock, String bucket) {
     record Listed(String key, String id, boolean isMarker, Instant modified) {}
 
     static BucketClient of(GatewayStorageLayer gateway, SimHost host, Clock clock, String bucket) {
-        var authenticator = new Authenticator(new CredentialLookup(gateway), clock);
+        var authenticator =
+                new Authenticator(new CredentialLookup(gateway.users(), gateway.keyRing(), gateway.ids()), clock);
         var addressing = new RequestTargetParser(List.of(), List.of());
         return new BucketClient(
                 new S3Service(gateway, host, authenticator, addressing, S3ServiceOptions.DEFAULT), clock, bucket);

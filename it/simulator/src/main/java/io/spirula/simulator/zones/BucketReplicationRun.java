@@ -297,7 +297,7 @@ public final class BucketReplicationRun {
             case "flaky store" -> during(isOn -> zone.isFlaky = isOn);
             case "resync" ->
                 Optional.ofNullable(gateway.site)
-                        .ifPresent(site -> realm.inBackground("a resync", source.resync(site.gateway())));
+                        .ifPresent(_ -> realm.inBackground("a resync", source.resync(gateway.layer())));
             case "wipe" -> wipe();
             case "other rules" -> setRules(Rules.draw(random, false));
             case "disabled rules" -> setRules(rules.disabled());

@@ -18,7 +18,6 @@ import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
-import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.SyncStatus;
@@ -130,15 +129,20 @@ final class MultisiteSimulationRun {
         realm.operator.schedule(
                 Duration.ofMillis(random.nextInt(4) == 0 ? random.nextInt(600) : random.nextInt(8)), () -> {
                     if (!isOver) {
-                        MultisiteAgent site = any(any(realm.zones).gateways).site;
-                        if (site != null && random.nextInt(50) == 0) {
+                        SimZone.GatewayHost host = any(any(realm.zones).gateways);
+                        GatewayStorageLayer layer = host.site == null ? null : host.layer();
+                        if (layer != null && random.nextInt(50) == 0) {
                             realm.inBackground(
                                     "a garbage collection",
-                                    site.gateway().garbageCollector().collectKnown());
-                        } else if (site != null && site.gateway().backtraces().isPresent() && random.nextInt(20) == 0) {
-                            realm.inBackground("packing", new PackMaintenance(site.gateway()).runAllNow());
-                        } else if (site != null && random.nextBoolean()) {
-                            realm.inBackground("a request", request(site.gateway()));
+                                    layer.storage().garbageCollector().collectKnown());
+                        } else if (layer != null
+                                && layer.storage().backtraces().isPresent()
+                                && random.nextInt(20) == 0) {
+                            realm.inBackground(
+                                    "packing",
+                                    new PackMaintenance(layer.buckets(), layer.storage(), layer.ids()).runAllNow());
+                        } else if (layer != null && random.nextBoolean()) {
+                            realm.inBackground("a request", request(layer));
                         }
                         act();
                     }
@@ -202,7 +206,7 @@ final class MultisiteSimulationRun {
                                 "a promotion", SimRealm.commit(site, group -> group.withMaster(zone.name))));
             default ->
                 Optional.ofNullable(gateway.site)
-                        .ifPresent(site -> realm.inBackground("the loss of a log", loseLog(site.gateway())));
+                        .ifPresent(_ -> realm.inBackground("the loss of a log", loseLog(gateway.layer())));
         }
         later(link::heal);
     }
@@ -349,13 +353,17 @@ final class MultisiteSimulationRun {
     private void collectGarbage(SimZone zone) {
         ObjectListing.Query all = new ObjectListing.Query(Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY, null, 1000);
         realm.await(zone.gateway().buckets().each(bucket -> {
-            MultipartUploads uploads = zone.gateway().objects(bucket).uploads();
+            MultipartUploads uploads = zone.gateway().storage().objects(bucket).uploads();
             return uploads.list(all)
                     .thenCompose(page ->
                             AsyncLoop.each(page.uploads(), entry -> uploads.abort(entry.key(), entry.upload())));
         }));
-        realm.await(zone.gateway().garbageCollector().collect(true));
-        realm.await(new PackMaintenance(zone.gateway()).runAllNow());
+        realm.await(zone.gateway().storage().garbageCollector().collect(true));
+        realm.await(new PackMaintenance(
+                        zone.gateway().buckets(),
+                        zone.gateway().storage(),
+                        zone.gateway().ids())
+                .runAllNow());
     }
 
     private void checkLastWrites() {

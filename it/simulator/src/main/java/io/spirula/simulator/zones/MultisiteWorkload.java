@@ -113,7 +113,7 @@ final class MultisiteWorkload {
     }
 
     private CompletableFuture<?> act(GatewayStorageLayer gateway, Bucket bucket) {
-        BucketObjects objects = gateway.objects(bucket);
+        BucketObjects objects = gateway.storage().objects(bucket);
         Bytes key = keys().get(random.nextInt(keys));
         int kind = random.nextInt(100);
         if (bucket.name().equals(FLEETING) && kind >= 30) {

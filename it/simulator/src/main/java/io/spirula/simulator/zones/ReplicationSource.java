@@ -66,9 +66,16 @@ final class ReplicationSource {
     }
 
     private void startAgent(SimZone.GatewayHost gateway) {
-        GatewayStorageLayer layer = requireNonNull(gateway.site).gateway();
+        GatewayStorageLayer layer = gateway.layer();
         clients.put(gateway, BucketClient.of(layer, gateway.host, gateway, BUCKET));
-        new ReplicationAgent(layer, gateway.host, target.transport(gateway.host), ServerSideEncryption::ofStored)
+        new ReplicationAgent(
+                        layer.metadata(),
+                        layer.storage(),
+                        layer.ids(),
+                        layer.background(),
+                        gateway.host,
+                        target.transport(gateway.host),
+                        (source, version) -> ServerSideEncryption.ofStored(layer.keys(), source, version))
                 .start();
     }
 
@@ -157,7 +164,11 @@ final class ReplicationSource {
     void awaitStatus(Set<String> blocked, Map<String, KeyLedger> ledgers) {
         long endNanos = realm.simulation.nowNanos() + TIMEOUT.toNanos();
         for (int round = 1; ; round++) {
-            ReplicationStatus status = realm.await(ReplicationStatus.count(master.gateway(), master.bucket(BUCKET)));
+            ReplicationStatus status = realm.await(ReplicationStatus.count(
+                    master.gateway().metadata(),
+                    master.gateway().storage(),
+                    master.gateway().ids(),
+                    master.bucket(BUCKET)));
             List<String> waiting = rows(TableSection.PENDING).stream()
                     .filter(ReplicationMark::isMark)
                     .map(entry -> entry.row().utf8())
@@ -207,7 +218,15 @@ final class ReplicationSource {
     List<ReplicaVerifier.Finding> verify(ReplicaVerifier.Depth depth) {
         S3Transport transport = target.transport(master.gateways.getFirst().host);
         List<ReplicaVerifier.Finding> findings = new ArrayList<>();
-        realm.await(BucketLink.open(master.gateway(), master.bucket(BUCKET), transport, ServerSideEncryption::ofStored)
+        realm.await(BucketLink.open(
+                        master.gateway().metadata(),
+                        master.gateway().storage(),
+                        master.gateway().ids(),
+                        master.gateway().background(),
+                        master.bucket(BUCKET),
+                        transport,
+                        (source, version) ->
+                                ServerSideEncryption.ofStored(master.gateway().keys(), source, version))
                 .thenCompose(link -> ReplicaVerifier.run(link, "", depth, findings::add)));
         return findings;
     }

@@ -20,6 +20,7 @@ import io.spirula.rgw.store.rados.GatewayPools;
 import io.spirula.rgw.store.rados.RadosStore;
 import io.spirula.rgw.store.rados.RadosStoreSettings;
 import io.spirula.rgw.sync.MultisiteAgent;
+import io.spirula.rgw.sync.OpenZone;
 import io.spirula.rgw.sync.SyncLimits;
 import io.spirula.simulator.MonCommandJson;
 import io.spirula.simulator.SimCluster;
@@ -90,6 +91,8 @@ final class SimZone {
         @Nullable
         MultisiteAgent site;
 
+        private @Nullable GatewayStorageLayer layer;
+
         GatewayHost(int number) {
             host = new SimHost(realm.simulation, name + "-" + number);
             random = realm.simulation.newRandom();
@@ -99,6 +102,11 @@ final class SimZone {
             return SimZone.this;
         }
 
+        /** Returns the storage layer of the gateway, which must be running. */
+        GatewayStorageLayer layer() {
+            return requireNonNull(site == null ? null : layer, "the gateway runs");
+        }
+
         String endpoint() {
             return "http://" + host.name();
         }
@@ -106,19 +114,20 @@ final class SimZone {
         /** Starts the gateway's process, and retries every second until its store opens. */
         void start() {
             host.restart();
-            CompletableFuture<MultisiteAgent> opening = openStore()
+            CompletableFuture<OpenZone> opening = openStore()
                     .thenApply(store -> new FaultInjectingZoneStore(store, SimZone.this, host, random))
                     .thenCompose(store -> GatewayStorageLayer.open(
                             store, this, random, GARBAGE_DELAY, EncryptionSettings.DEFAULT.with(wrappingKey)))
                     .thenCompose(gateway -> gateway.keyRing().unlock().thenApply(_ -> gateway))
-                    .thenCompose(gateway -> MultisiteAgent.open(gateway, host, realm.transport(this), limits));
+                    .thenCompose(gateway -> OpenZone.open(gateway, host, realm.transport(this), limits));
             realm.simulation.whenDone(opening, (opened, error) -> {
                 if (error != null) {
                     host.schedule(Duration.ofSeconds(1), this::start);
                 } else {
                     opened.gateway().enableCache();
-                    opened.start();
-                    site = opened;
+                    opened.site().start();
+                    site = opened.site();
+                    layer = opened.gateway();
                     afterStart.accept(this);
                 }
             });
@@ -197,7 +206,7 @@ final class SimZone {
     }
 
     GatewayStorageLayer gateway() {
-        return site().gateway();
+        return gateways.getFirst().layer();
     }
 
     /** Returns a bucket that exists. */
@@ -206,6 +215,6 @@ final class SimZone {
     }
 
     BucketObjects objects(String bucket) {
-        return gateway().objects(bucket(bucket));
+        return gateway().storage().objects(bucket(bucket));
     }
 }

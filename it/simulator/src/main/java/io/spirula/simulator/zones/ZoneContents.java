@@ -34,14 +34,14 @@ record ZoneContents(List<String> lines, Set<String> ids, Set<String> blobs) {
         int pageEntries = zone.pageEntries;
         zone.pageEntries = Integer.MAX_VALUE;
         for (TableSection section : List.of(TableSection.USER, TableSection.USER_ALIAS, TableSection.OWNED_BUCKET)) {
-            realm.await(ScanPosition.start(section).scan(gateway.root(), 1000))
+            realm.await(ScanPosition.start(section).scan(gateway.metadata().root(), 1000))
                     .entries()
                     .forEach(entry -> contents.lines.add(
                             entry.column().utf8() + " " + entry.value().hex()));
         }
         for (Bucket bucket : realm.await(gateway.buckets().list("", "", 1000))) {
             contents.lines.add(bucket.toString());
-            contents.read(realm, gateway.objects(bucket), bucket, clients);
+            contents.read(realm, gateway.storage().objects(bucket), bucket, clients);
         }
         zone.pageEntries = pageEntries;
         return contents;

@@ -66,7 +66,14 @@ class IndexRedundancyTest {
         var gateway = get(SimMigration.open(cluster, new SimHost(simulation, "client.tool")));
         simulation.runFor(Duration.ofSeconds(10)); // The manager learns the sizes of the OSDs.
 
-        get(get(PoolMigration.plan(gateway, PoolMigration.STANDARD, "wide", _ -> {}))
+        get(get(PoolMigration.plan(
+                        gateway.metadata(),
+                        gateway.storage(),
+                        gateway.ids(),
+                        gateway.background(),
+                        PoolMigration.STANDARD,
+                        "wide",
+                        _ -> {}))
                 .run(Duration.ZERO));
 
         OsdMap map = get(ClusterAccess.latestOsdMap(operator.async()));

@@ -110,7 +110,8 @@ class LostBucketIndexTest {
                     .thenApply(counter::watch)
                     .thenCompose(store -> GatewayStorageLayer.open(
                             store, host, environment.random(), Duration.ofHours(2), EncryptionSettings.DEFAULT)));
-            var authenticator = new Authenticator(new CredentialLookup(layer), host);
+            var authenticator =
+                    new Authenticator(new CredentialLookup(layer.users(), layer.keyRing(), layer.ids()), host);
             var addressing = new RequestTargetParser(List.of(), List.of());
             client = new S3Client(
                     host, random, new S3Service(layer, host, authenticator, addressing, S3ServiceOptions.DEFAULT));
@@ -131,7 +132,13 @@ class LostBucketIndexTest {
         /** Starts {@code bucket check}, with options such as "fix" or "doubtful=delete". */
         CompletableFuture<String> startCheck(String... options) {
             Formatter out = JsonFormatter.compact();
-            return new BucketCheck(layer, bucket(), parameters(options), progress::add)
+            return new BucketCheck(
+                            layer.metadata(),
+                            layer.storage(),
+                            layer.ids(),
+                            bucket(),
+                            parameters(options),
+                            progress::add)
                     .run(out)
                     .thenApply(x -> out.toString());
         }
@@ -241,11 +248,12 @@ class LostBucketIndexTest {
     }
 
     private void packAndCompact() {
-        get(new PackMaintenance(s3.layer, PackSettings.DEFAULT).runAllNow());
+        get(new PackMaintenance(s3.layer.buckets(), s3.layer.storage(), s3.layer.ids(), PackSettings.DEFAULT)
+                .runAllNow());
     }
 
     private void collectGarbage() {
-        get(s3.layer.garbageCollector().collect(true));
+        get(s3.layer.storage().garbageCollector().collect(true));
     }
 
     @ParameterizedTest
@@ -275,7 +283,7 @@ class LostBucketIndexTest {
             gateway.send("GET", "/bkt").expect(503, "a listing");
             gateway.send("DELETE", "/bkt").expect(indexes.startsWith("0") ? 503 : 409, "the bucket's deletion");
         }
-        get(s3.layer.garbageCollector().collect(true).handle((result, error) -> true));
+        get(s3.layer.storage().garbageCollector().collect(true).handle((result, error) -> true));
         assertThat(cold.check()).contains("damaged_ranges");
 
         assertThat(cold.check("fix")).contains("rebuilt_ranges").doesNotContain("doubtful");
@@ -294,6 +302,7 @@ class LostBucketIndexTest {
             var draft = new NewObjectMetadata(
                     s3.bucket().owner(), "STANDARD", data.size(), Bytes.EMPTY, Map.of(), () -> attributes);
             get(s3.layer
+                    .storage()
                     .objects(s3.bucket())
                     .importing(origin)
                     .put(Bytes.of("key"), draft, ByteSource.of(data), _ -> {}));
@@ -371,7 +380,7 @@ class LostBucketIndexTest {
 
     private List<UploadedPart> putParts(String name, int count) {
         Bytes key = Bytes.of(name);
-        MultipartUploads uploads = s3.layer.objects(s3.bucket()).uploads();
+        MultipartUploads uploads = s3.layer.storage().objects(s3.bucket()).uploads();
         var draft = new NewObjectMetadata("anna", "STANDARD", -1, Bytes.EMPTY, Map.of(), Map::of);
         MultipartUpload upload = get(uploads.start(key, draft, "anna"));
         List<Bytes> parts = Stream.generate(() -> data(10)).limit(count).toList();
@@ -389,7 +398,7 @@ class LostBucketIndexTest {
     void multipartEncryptedCopiedAndTransitionedObjectsReturn() {
         Bytes key = Bytes.of("parts");
         List<UploadedPart> parts = putParts("parts", 205);
-        BucketObjects objects = s3.layer.objects(s3.bucket());
+        BucketObjects objects = s3.layer.storage().objects(s3.bucket());
         get(objects.transition(key, requireNonNull(get(objects.find(key, null))), "GLACIER_IR"));
         put("secret", "x-amz-server-side-encryption", "AES256");
         put("source");
@@ -408,6 +417,7 @@ class LostBucketIndexTest {
 
     private CompletableFuture<ObjectVersion> restrict(Gateway gateway, String key) {
         return gateway.layer
+                .storage()
                 .objects(gateway.bucket())
                 .update(
                         Bytes.of(key),
@@ -416,7 +426,7 @@ class LostBucketIndexTest {
     }
 
     private @Nullable ObjectVersion find(String key) {
-        return get(s3.layer.objects(s3.bucket()).find(Bytes.of(key), null));
+        return get(s3.layer.storage().objects(s3.bucket()).find(Bytes.of(key), null));
     }
 
     /** Each key's request is cut off one event later than that of the key before. */
@@ -466,7 +476,10 @@ class LostBucketIndexTest {
         assertThat(s3.counter.dataWrites()).isEqualTo(2);
         int before = s3.counter.roundTrips();
         var draft = new NewObjectMetadata("anna", "STANDARD", -1, Bytes.EMPTY, Map.of(), Map::of);
-        get(s3.layer.objects(s3.bucket()).put(Bytes.of("pieces"), draft, ByteSource.of(data((4 << 20) + 1)), _ -> {}));
+        get(s3.layer
+                .storage()
+                .objects(s3.bucket())
+                .put(Bytes.of("pieces"), draft, ByteSource.of(data((4 << 20) + 1)), _ -> {}));
         assertThat(s3.counter.roundTrips() - before).isEqualTo(4);
         loseIndex();
 
@@ -481,7 +494,10 @@ class LostBucketIndexTest {
                 .isEqualTo("3 of 4");
         int before = s3.counter.roundTrips();
         var draft = new NewObjectMetadata("anna", "STANDARD", -1, Bytes.EMPTY, Map.of(), Map::of);
-        get(s3.layer.objects(s3.bucket()).put(Bytes.of("chunked"), draft, ByteSource.of(data(4 << 20)), _ -> {}));
+        get(s3.layer
+                .storage()
+                .objects(s3.bucket())
+                .put(Bytes.of("chunked"), draft, ByteSource.of(data(4 << 20)), _ -> {}));
 
         assertThat(s3.counter.roundTrips() - before).isEqualTo(3);
         assertThat(s3.counter.dataWrites()).isEqualTo(2);
@@ -534,7 +550,7 @@ class LostBucketIndexTest {
                         s3.layer.buckets(),
                         new ActiveDownloads(tomorrow),
                         tomorrow,
-                        s3.layer.garbageDelay())
+                        s3.layer.storage().garbageDelay())
                 .collect(false));
 
         assertThat(names(GatewayPools.DATA)).isEmpty();
@@ -545,6 +561,7 @@ class LostBucketIndexTest {
     private CompletableFuture<ObjectVersion> pauseUpload(Gateway gateway, String key, CompletableFuture<Void> verdict) {
         var draft = new NewObjectMetadata("anna", "STANDARD", 17 << 10, Bytes.EMPTY, Map.of(), Map::of);
         var upload = gateway.layer
+                .storage()
                 .objects(gateway.bucket())
                 .requiring(() -> gateway.counter.dataWrites() > 0 ? verdict : CompletableFuture.allOf())
                 .put(Bytes.of(key), draft, ByteSource.of(data(17 << 10)), _ -> {});
@@ -582,7 +599,7 @@ class LostBucketIndexTest {
     void concurrentEditsLeaveTheLastOneInTheBacktrace() {
         put("key");
         List<CompletableFuture<ObjectVersion>> edits = Stream.of(s3, new Gateway(), new Gateway())
-                .map(gateway -> gateway.layer.objects(gateway.bucket()))
+                .map(gateway -> gateway.layer.storage().objects(gateway.bucket()))
                 .toList()
                 .stream()
                 .flatMap(objects -> IntStream.range(0, 5)
@@ -610,7 +627,7 @@ class LostBucketIndexTest {
                         bucket -> bucket.withVersioning(Versioning.ENABLED).withObjectLock()));
         put("key", "x-amz-acl", "public-read");
         BlobRef blob = requireNonNull(requireNonNull(find("key")).content().blob());
-        get(s3.layer.backtraces().orElseThrow().markDoubtful(blob.address()));
+        get(s3.layer.storage().backtraces().orElseThrow().markDoubtful(blob.address()));
     }
 
     @Test
@@ -694,7 +711,8 @@ class LostBucketIndexTest {
         s3.send("PUT", "/bkt/open?partNumber=1&uploadId=" + upload, data(100)).expect(200, "a part");
         loseIndex();
 
-        get(new BucketAdmin(s3.layer).remove(parameters("purge-objects"), progress::add));
+        get(new BucketAdmin(s3.layer.metadata(), s3.layer.storage(), s3.layer.ids())
+                .remove(parameters("purge-objects"), progress::add));
         simulation.runFor(Duration.ofSeconds(1));
         collectGarbage();
 
@@ -705,8 +723,14 @@ class LostBucketIndexTest {
     @Test
     void theMonitorNamesADamagedBucketWithoutARequestUntilItIsRebuilt() {
         put("key");
-        var monitor =
-                new DamagedIndexMonitor(s3.layer, s3.layer.store().repair().orElseThrow(), s3.host);
+        var monitor = new DamagedIndexMonitor(
+                s3.layer.metadata(),
+                s3.layer.storage(),
+                s3.layer.ids(),
+                s3.layer.background(),
+                s3.layer.storeErrors(),
+                s3.layer.store().repair().orElseThrow(),
+                s3.host);
         monitor.start();
         simulation.runFor(Duration.ofSeconds(1));
         assertThat(monitor.damaged()).isEmpty();
@@ -759,7 +783,7 @@ class LostBucketIndexTest {
         s3.send("DELETE", "/bkt/key69").expect(204, "a deletion");
         lose(List.of(shardsInOrder().get(shard)));
 
-        get(s3.layer.garbageCollector().collect(true).handle((result, error) -> true));
+        get(s3.layer.storage().garbageCollector().collect(true).handle((result, error) -> true));
 
         assertThat(names(GatewayPools.DATA)).hasSize(stored.size() - 1);
     }
@@ -780,7 +804,7 @@ class LostBucketIndexTest {
                 .count();
         lose(List.of(shards.get(shard)));
 
-        get(s3.layer.garbageCollector().collect(false));
+        get(s3.layer.storage().garbageCollector().collect(false));
         assertThat(names(GatewayPools.DATA)).hasSize(stored.size());
         collectGarbage();
 
@@ -811,7 +835,8 @@ class LostBucketIndexTest {
     void aRestoreOfTheMetadataDoesNotReplaceALostIndexWithAnEmptyOne() {
         put("key");
         s3.send("PUT", "/empty").expect(200, "a bucket's creation");
-        GatewayMetadataBackup backup = get(GatewayMetadataBackup.take(s3.layer.root()));
+        GatewayMetadataBackup backup =
+                get(GatewayMetadataBackup.take(s3.layer.metadata().root()));
         s3.host.crash();
         loseIndex();
         names(GatewayPools.META).forEach(name -> get(pool(GatewayPools.META).remove(Bytes.of(name))));
@@ -822,7 +847,7 @@ class LostBucketIndexTest {
                 .remove(Bytes.of("head")));
 
         s3 = new Gateway();
-        get(backup.restore(s3.layer));
+        get(backup.restore(s3.layer.metadata(), s3.layer.storage(), s3.layer.ids()));
 
         s3.send("GET", "/empty").expect(200, "the bucket without data");
         s3.send("GET", "/bkt/key").expect(503, "the object");
@@ -850,13 +875,14 @@ class LostBucketIndexTest {
                     Map.of(),
                     ObjectVersion.DataLocation.NONE);
             get(s3.layer
+                    .storage()
                     .index(s3.bucket())
                     .commit(new RowCompareAndSet(Bytes.of(key))
                             .put(BucketIndexEntry.CELL, new BucketIndexEntry(ahead, "").toBytes())));
             put(key);
             put(key);
             BlobRef blob = requireNonNull(requireNonNull(find(key)).content().blob());
-            get(s3.layer.backtraces().orElseThrow().markDoubtful(blob.address()));
+            get(s3.layer.storage().backtraces().orElseThrow().markDoubtful(blob.address()));
         }
 
         loseIndex();
@@ -982,8 +1008,14 @@ class LostBucketIndexTest {
         setVersioning("Enabled");
         Bytes older = requireNonNull(stored.get("key50"));
         put("key50");
-        var monitor =
-                new DamagedIndexMonitor(s3.layer, s3.layer.store().repair().orElseThrow(), s3.host);
+        var monitor = new DamagedIndexMonitor(
+                s3.layer.metadata(),
+                s3.layer.storage(),
+                s3.layer.ids(),
+                s3.layer.background(),
+                s3.layer.storeErrors(),
+                s3.layer.store().repair().orElseThrow(),
+                s3.host);
         monitor.start();
         List.of("key40", "key50").forEach(this::loseCurrentEntry);
 
@@ -1044,7 +1076,11 @@ class LostBucketIndexTest {
         Gateway slow = new Gateway();
         Duration roundTrip = Duration.ofSeconds(2);
         CompletableFuture<Boolean> count = new BucketIndexRepair(
-                        slow.layer, slow.bucket(), new RepairProgress(slow.host, progress::add))
+                        slow.layer.metadata().multisite(),
+                        slow.layer.storage(),
+                        slow.layer.ids(),
+                        slow.bucket(),
+                        new RepairProgress(slow.host, progress::add))
                 .findLostEntries();
 
         int delayedWrites = 0;
@@ -1092,7 +1128,7 @@ class LostBucketIndexTest {
         Bytes shard = Bytes.of(names(GatewayPools.INDEX).getFirst());
         AsyncIoCtx index = pool(GatewayPools.INDEX);
         // The older copy lists the data of this upload as garbage.
-        BucketObjects objects = s3.layer.objects(s3.bucket());
+        BucketObjects objects = s3.layer.storage().objects(s3.bucket());
         var draft = new NewObjectMetadata("anna", "STANDARD", 17 << 10, Bytes.EMPTY, Map.of(), Map::of);
         Map<Bytes, Bytes> olderCopy = new TreeMap<>();
         stored.put("late", data(17 << 10));

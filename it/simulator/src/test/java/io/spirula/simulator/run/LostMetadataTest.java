@@ -121,7 +121,8 @@ class LostMetadataTest extends GatewayStoreScenario {
 
         lose(GatewayPools.META, GatewayPools.INDEX);
         assertThatThrownBy(Gateway::new).hasMessageContaining(RECOVER);
-        assertThatThrownBy(() -> get(one.layer.maintainMetadataCopy())).hasMessageContaining(RECOVER);
+        assertThatThrownBy(() -> get(one.layer.storage().pools().maintainMetadataCopy()))
+                .hasMessageContaining(RECOVER);
         assertThat(recover(false)).isTrue();
 
         Gateway restarted = new Gateway();
@@ -154,7 +155,7 @@ class LostMetadataTest extends GatewayStoreScenario {
                         .hasSizeLessThan(20_000)
                         .doesNotContain("top-secret"));
 
-        get(CompletableFuture.allOf(gateway.layer.maintainMetadataCopy(), create(gateway, "a", 5)));
+        get(CompletableFuture.allOf(gateway.layer.storage().pools().maintainMetadataCopy(), create(gateway, "a", 5)));
 
         assertThat(names(copy)).hasSize(2);
         assertCaughtUp(gateway);
@@ -197,7 +198,7 @@ class LostMetadataTest extends GatewayStoreScenario {
         Gateway gateway = withUsers(3);
         boolean died = true;
         for (int events = 0; died; events += 13) {
-            get(gateway.layer.moveMetadataCopy());
+            get(gateway.layer.storage().pools().moveMetadataCopy());
             assertThat(names(copyIn("coded"))).isEmpty();
             StoreUser mover = new StoreUser();
             CompletableFuture<Void> changes = create(gateway, events + "a", 2);
@@ -206,7 +207,7 @@ class LostMetadataTest extends GatewayStoreScenario {
             remove(gateway, events + "a0");
             assertRecoverable(gateway);
         }
-        get(gateway.layer.maintainMetadataCopy());
+        get(gateway.layer.storage().pools().maintainMetadataCopy());
         assertThat(names(copyIn(GatewayPools.DATA))).isEmpty();
         assertCaughtUp(gateway);
     }
@@ -234,13 +235,13 @@ class LostMetadataTest extends GatewayStoreScenario {
         simulation.runFor(Duration.ofSeconds(30));
 
         remove(gateway, "u0");
-        assertThatThrownBy(() -> get(gateway.layer.maintainMetadataCopy()))
+        assertThatThrownBy(() -> get(gateway.layer.storage().pools().maintainMetadataCopy()))
                 .hasCauseInstanceOf(StoreException.Full.class);
         assertRecoverable(gateway);
 
         command("osd pool set-quota", "pool", GatewayPools.DATA, "field", "max_bytes", "val", "0");
         simulation.runFor(Duration.ofSeconds(30));
-        get(gateway.layer.maintainMetadataCopy());
+        get(gateway.layer.storage().pools().maintainMetadataCopy());
         assertCaughtUp(gateway);
     }
 
@@ -257,10 +258,11 @@ class LostMetadataTest extends GatewayStoreScenario {
         remove(other, "u1");
         assertThat(Duration.between(start, gateway.host.now())).isLessThan(Duration.ofSeconds(3));
         other.host.crash();
-        assertThatThrownBy(() -> get(gateway.layer.maintainMetadataCopy())).hasCauseInstanceOf(StoreException.class);
+        assertThatThrownBy(() -> get(gateway.layer.storage().pools().maintainMetadataCopy()))
+                .hasCauseInstanceOf(StoreException.class);
 
         command("osd pool set", "pool", GatewayPools.DATA, "var", "min_size", "val", "1");
-        get(gateway.layer.maintainMetadataCopy());
+        get(gateway.layer.storage().pools().maintainMetadataCopy());
         assertCaughtUp(gateway);
     }
 
@@ -273,7 +275,7 @@ class LostMetadataTest extends GatewayStoreScenario {
                 .filter(name -> name.startsWith(object))
                 .forEach(name -> get(copy.remove(Bytes.of(name))));
         damage.run();
-        get(gateway.layer.maintainMetadataCopy());
+        get(gateway.layer.storage().pools().maintainMetadataCopy());
         assertRecoverable(gateway);
 
         remove(gateway, "u0");
@@ -287,7 +289,10 @@ class LostMetadataTest extends GatewayStoreScenario {
     @Test
     void anyBackupHasTheKeyIfOnlyTheDataPoolIsLeft() {
         Gateway gateway = new Gateway();
-        Optional<Bytes> key = get(GatewayMetadataBackup.take(gateway.layer.root())).entries().stream()
+        Optional<Bytes> key = get(
+                        GatewayMetadataBackup.take(gateway.layer.metadata().root()))
+                .entries()
+                .stream()
                 .filter(entry -> RadosMetadataCopy.isKey(entry.row(), entry.cell()))
                 .map(GatewayMetadataBackup.Entry::value)
                 .findFirst();
@@ -326,7 +331,7 @@ class LostMetadataTest extends GatewayStoreScenario {
 
         command("osd pool set-quota", "pool", CONTROL, "field", "max_bytes", "val", "0");
         simulation.runFor(Duration.ofSeconds(30));
-        get(gateway.layer.maintainMetadataCopy());
+        get(gateway.layer.storage().pools().maintainMetadataCopy());
         assertRecoverable(gateway);
     }
 

@@ -34,6 +34,7 @@ import io.spirula.rgw.s3.S3ServiceOptions;
 import io.spirula.rgw.scrub.ObjectDataScrub;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketIndexEntry;
+import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.store.BlobStore;
@@ -98,7 +99,8 @@ class PackTest {
                     .thenApply(counter::watch)
                     .thenCompose(store -> GatewayStorageLayer.open(
                             store, host, environment.random(), Duration.ofHours(2), EncryptionSettings.DEFAULT)));
-            var authenticator = new Authenticator(new CredentialLookup(layer), host);
+            var authenticator =
+                    new Authenticator(new CredentialLookup(layer.users(), layer.keyRing(), layer.ids()), host);
             client = new S3Client(
                     host,
                     random,
@@ -108,7 +110,7 @@ class PackTest {
                             authenticator,
                             new RequestTargetParser(List.of(), List.of()),
                             S3ServiceOptions.DEFAULT));
-            packs = new PackMaintenance(layer, SETTINGS);
+            packs = new PackMaintenance(layer.buckets(), layer.storage(), layer.ids(), SETTINGS);
         }
 
         /** Freezes the gateway after some calls of its store. Returns false if it has finished before. */
@@ -174,7 +176,7 @@ class PackTest {
     }
 
     private ObjectVersion find(String key) {
-        return requireNonNull(get(s3.layer.objects(bucket()).find(Bytes.of(key), null)));
+        return requireNonNull(get(s3.layer.storage().objects(bucket()).find(Bytes.of(key), null)));
     }
 
     private PackSlot slot(String key) {
@@ -208,7 +210,14 @@ class PackTest {
         Stream.of(options)
                 .forEach(option -> values.put(option.replaceAll("=.*", ""), option.replaceAll("^[^=]*=?", "")));
         io.spirula.common.format.Formatter out = JsonFormatter.compact();
-        get(new BucketCheck(s3.layer, bucket(), new AdminParameters(values), line -> {}).run(out));
+        get(new BucketCheck(
+                        s3.layer.metadata(),
+                        s3.layer.storage(),
+                        s3.layer.ids(),
+                        bucket(),
+                        new AdminParameters(values),
+                        line -> {})
+                .run(out));
         return out.toString();
     }
 
@@ -240,7 +249,7 @@ class PackTest {
 
     @Test
     void bodiesLeaveTheIndexInTheBackgroundAndAreReadWithTwoOperations() {
-        Packer packer = Packer.start(s3.layer, s3.host, SETTINGS);
+        Packer packer = Packer.start(s3.layer.storage(), s3.layer.ids(), s3.layer.background(), s3.host, SETTINGS);
         assertThat(callsOf(() -> put("first"))).as("a read and a write").isEqualTo(2);
         IntStream.range(0, 99).forEach(i -> put("key" + i));
         simulation.runFor(Duration.ofSeconds(3));
@@ -294,7 +303,7 @@ class PackTest {
         Duration delay = Duration.ofSeconds(60);
         var settings =
                 new PackSettings(SETTINGS.packBytes(), delay, backlogBytes, SETTINGS.eraseWithin(), SETTINGS.lease());
-        Packer packer = Packer.start(s3.layer, s3.host, settings);
+        Packer packer = Packer.start(s3.layer.storage(), s3.layer.ids(), s3.layer.background(), s3.host, settings);
 
         IntStream.range(0, 100).forEach(i -> put("key" + i % keys));
         simulation.runFor(Duration.ofSeconds(2));
@@ -344,7 +353,7 @@ class PackTest {
         get(new PackStore(s3.layer.store())
                 .remove(requireNonNull(version.content().slot()).pack()));
 
-        assertThatThrownBy(() -> get(s3.layer.objects(bucket()).smallBody(Bytes.of("key10"), version)))
+        assertThatThrownBy(() -> get(s3.layer.storage().objects(bucket()).smallBody(Bytes.of("key10"), version)))
                 .hasMessageContaining("damaged or lost");
     }
 
@@ -367,7 +376,7 @@ class PackTest {
 
         assertThat(find("key")).isNotEqualTo(packed);
         for (ObjectVersion stale : List.of(inline, packed)) {
-            assertThat(get(s3.layer.objects(bucket()).smallBody(Bytes.of("key"), stale)))
+            assertThat(get(s3.layer.storage().objects(bucket()).smallBody(Bytes.of("key"), stale)))
                     .isEqualTo(stored.get("key"));
         }
     }
@@ -472,7 +481,7 @@ class PackTest {
 
     @Test
     void theSmallPacksOfRareUploadsAreMerged() {
-        Packer.start(s3.layer, s3.host, SETTINGS);
+        Packer.start(s3.layer.storage(), s3.layer.ids(), s3.layer.background(), s3.host, SETTINGS);
         for (int i = 0; i < 5; i++) {
             put("key" + i);
             simulation.runFor(Duration.ofSeconds(2));
@@ -507,7 +516,7 @@ class PackTest {
 
     @Test
     void aPoolThatBecomesFullGetsTheSpaceOfEarlierDeletions() {
-        PackMaintenance packs = new PackMaintenance(s3.layer);
+        PackMaintenance packs = new PackMaintenance(s3.layer.buckets(), s3.layer.storage(), s3.layer.ids());
         putAndPack(40);
         IntStream.range(10, 18).forEach(i -> delete("key" + i));
         simulation.runFor(Duration.ofSeconds(70));
@@ -549,16 +558,14 @@ class PackTest {
     }
 
     private void defineColdClass() {
-        get(s3.layer
-                .settings()
-                .replace(GatewayStorageLayer.GLOBAL, StorageClassPlacement.SETTING + "COLD", null, "cold"));
+        get(s3.layer.settings().replace(GatewayMetadata.GLOBAL, StorageClassPlacement.SETTING + "COLD", null, "cold"));
         s3 = new Gateway();
     }
 
     @Test
     void uploadsSlowDownWhileTheirPoolIsUnavailable() {
         defineColdClass();
-        Packer packer = Packer.start(s3.layer, s3.host, SETTINGS);
+        Packer packer = Packer.start(s3.layer.storage(), s3.layer.ids(), s3.layer.background(), s3.host, SETTINGS);
         while (packer.hasRoom("COLD")) {
             put("key" + stored.size(), "x-amz-storage-class", "COLD");
             assertThat(stored.size() * (long) SIZE).isLessThan(SETTINGS.backlogBytes());
@@ -587,7 +594,7 @@ class PackTest {
         ObjectVersion beforePacking = find("key");
         putAndPack(20);
 
-        get(s3.layer.objects(bucket()).transition(Bytes.of("key"), beforePacking, "COLD"));
+        get(s3.layer.storage().objects(bucket()).transition(Bytes.of("key"), beforePacking, "COLD"));
         maintainAfter(10);
 
         assertThat(contents("cold").size()).isBetween(SIZE, 2 * SIZE);
@@ -609,7 +616,7 @@ class PackTest {
         get(s3.packs.runAllNow());
 
         List<String> report = new ArrayList<>();
-        get(ObjectDataScrub.now(s3.layer, bucket(), report::add));
+        get(ObjectDataScrub.now(s3.layer.storage(), bucket(), report::add));
         assertThat(report).hasSize(2).allMatch(line -> line.matches(".*'key1[01]'.*is damaged.*"));
         assertThat(get(s3.client.send("GET", "/bkt/key11")).status()).isEqualTo(503);
         List.of("key10", "key11").forEach(this::delete);
@@ -660,7 +667,7 @@ class PackTest {
                         .commit(new RowCompareAndSet(Bytes.of(key))
                                 .remove(PackNote.Unpacked.cell(find(key).order())))));
 
-        assertThat(get(new ConversionProgress(s3.layer.index(bucket())).save(ConversionProgress.DONE, null)))
+        assertThat(get(new ConversionProgress(s3.layer.storage().index(bucket())).save(ConversionProgress.DONE, null)))
                 .isTrue();
         get(s3.packs.convert());
         maintainAfter(10);
@@ -678,7 +685,7 @@ class PackTest {
         List.copyOf(stored.keySet()).forEach(this::delete);
         ok("DELETE", "/bkt", "");
 
-        get(s3.layer.garbageCollector().collect(false));
+        get(s3.layer.storage().garbageCollector().collect(false));
 
         assertThat(names(GatewayPools.DATA)).isEmpty();
         assertThat(names(GatewayPools.INDEX)).isEmpty();
@@ -702,7 +709,7 @@ class PackTest {
     }
 
     private List<PackTask> queue() {
-        return get(PackTask.FIRST.scan(s3.layer.index(bucket()), 1000)).entries().stream()
+        return get(PackTask.FIRST.scan(s3.layer.storage().index(bucket()), 1000)).entries().stream()
                 .map(PackTask::of)
                 .toList();
     }
@@ -710,7 +717,7 @@ class PackTest {
     @Test
     void theRetriesForAnUnavailablePoolDoNotGrowWithItsBacklog() {
         defineColdClass();
-        Packer packer = Packer.start(s3.layer, s3.host, SETTINGS);
+        Packer packer = Packer.start(s3.layer.storage(), s3.layer.ids(), s3.layer.background(), s3.host, SETTINGS);
         for (int i = 0; i < 10; i++) {
             put("key" + i, "x-amz-storage-class", "COLD");
             simulation.runFor(Duration.ofMillis(1200));
@@ -733,7 +740,7 @@ class PackTest {
         defineColdClass();
         putAndPack(20);
         simulation.runFor(Duration.ofSeconds(30));
-        get(s3.layer.objects(bucket()).transition(Bytes.of("key10"), find("key10"), "COLD"));
+        get(s3.layer.storage().objects(bucket()).transition(Bytes.of("key10"), find("key10"), "COLD"));
         String erased = requireNonNull(stored.get("key11")).hex();
         delete("key11");
 
@@ -761,7 +768,7 @@ class PackTest {
 
     @Test
     void packsWithMuchMetadataAreNotAllInMemoryAtOnce() {
-        Packer.start(s3.layer, s3.host, SETTINGS);
+        Packer.start(s3.layer.storage(), s3.layer.ids(), s3.layer.background(), s3.host, SETTINGS);
         for (int i = 0; i < 8; i++) {
             put("key" + i);
             simulation.runFor(Duration.ofMillis(1500));

@@ -79,7 +79,8 @@ class PoolMigrationTest {
         get(GatewayWorkload.createPools(operator));
         command("osd pool create", "pool", NEW, "pg_num", 1);
         gateway = get(SimMigration.open(cluster, host));
-        var authenticator = new Authenticator(new CredentialLookup(gateway), host);
+        var authenticator =
+                new Authenticator(new CredentialLookup(gateway.users(), gateway.keyRing(), gateway.ids()), host);
         var addressing = new RequestTargetParser(List.of(), List.of());
         client = new S3Client(
                 host, random, new S3Service(gateway, host, authenticator, addressing, S3ServiceOptions.DEFAULT));
@@ -139,10 +140,11 @@ class PoolMigrationTest {
 
     private PoolMigration plan(String storageClass, String pool) {
         GatewayStorageLayer own = get(SimMigration.open(cluster, tool));
-        own.observe((_, _, _, _, _, _) -> {
+        own.storage().observe((_, _, _, _, _, _) -> {
             throw new AssertionError("a move must cause no event");
         });
-        return get(PoolMigration.plan(own, storageClass, pool, lines::add));
+        return get(PoolMigration.plan(
+                own.metadata(), own.storage(), own.ids(), own.background(), storageClass, pool, lines::add));
     }
 
     private CompletableFuture<Void> migrate(String pool) {
@@ -153,7 +155,8 @@ class PoolMigrationTest {
         var out = JsonFormatter.compact();
         AdminParameters parameters =
                 new AdminParameters(options).with("fix", "").with("yes-i-really-mean-it", "");
-        get(new BucketCheck(gateway, bucket, parameters, lines::add).run(out));
+        get(new BucketCheck(gateway.metadata(), gateway.storage(), gateway.ids(), bucket, parameters, lines::add)
+                .run(out));
         return out.toString();
     }
 
@@ -224,7 +227,9 @@ class PoolMigrationTest {
         stored.put("/small", data);
         send("PUT", "/small", data);
         // The packing fails, and the pass over the queue then takes the pack over.
-        assertThatThrownBy(() -> get(new PackMaintenance(gateway).runAllNow())).hasMessageContaining("another pool");
+        assertThatThrownBy(
+                        () -> get(new PackMaintenance(gateway.buckets(), gateway.storage(), gateway.ids()).runAllNow()))
+                .hasMessageContaining("another pool");
         get(operator.async().deletePool(OLD));
         assertAllReadable();
     }
@@ -237,7 +242,7 @@ class PoolMigrationTest {
         CompletableFuture<Void> migration = migrate(NEW);
         for (int second = 0; second < 60; second++) {
             simulation.runFor(Duration.ofSeconds(1));
-            get(gateway.garbageCollector().postponeForDownloads(SimGateway.GARBAGE_DELAY));
+            get(gateway.storage().garbageCollector().postponeForDownloads(SimGateway.GARBAGE_DELAY));
         }
         assertThat(migration).isNotDone();
         assertThat(get(S3Client.read(download)).body()).isEqualTo(data);
@@ -259,7 +264,7 @@ class PoolMigrationTest {
             tool.restart();
         }
         get(migrate(NEW));
-        get(gateway.garbageCollector().collect(true));
+        get(gateway.storage().garbageCollector().collect(true));
         assertThat(names(OLD)).isEmpty();
         assertThat(loseAndRebuildIndex()).doesNotContain("doubtful");
         assertAllReadable();
@@ -269,13 +274,13 @@ class PoolMigrationTest {
     void aDeletionThatHasReadTheOldPartsRemovesTheNewOnes() {
         upload("/parts").run();
         Bytes key = Bytes.of("parts");
-        BucketObjects objects = gateway.objects(bucket);
+        BucketObjects objects = gateway.storage().objects(bucket);
         CompletableFuture<Void> delay = new CompletableFuture<>();
         var deletion = objects.requiring(() -> delay).delete(key, null, "anna", _ -> {});
         get(migrate(NEW));
         host.execute(() -> delay.complete(null));
         get(deletion);
-        get(gateway.garbageCollector().collect(true));
+        get(gateway.storage().garbageCollector().collect(true));
         assertThat(names(NEW)).isEmpty();
     }
 
@@ -285,7 +290,8 @@ class PoolMigrationTest {
         upload("/parts").run();
         upload("/open");
         names(OLD)
-                .forEach(name -> get(gateway.backtraces()
+                .forEach(name -> get(gateway.storage()
+                        .backtraces()
                         .orElseThrow()
                         .markDoubtful(new BlobAddress("STANDARD", name.replace(".0", "")))));
         loseAndRebuildIndex();
@@ -305,7 +311,8 @@ class PoolMigrationTest {
             BlobRef blob = new BlobRef("STANDARD", "blob" + received, 200, 100);
             var entry = new GarbageEntry(host.now().plus(Duration.ofDays(1)), List.of(blob), received);
             var cell = GarbageEntry.cell(received < 0 ? blob.id() : "transfer-1");
-            get(gateway.index(bucket)
+            get(gateway.storage()
+                    .index(bucket)
                     .commit(new RowCompareAndSet(Bytes.of("key")).put(cell, GarbageEntry.CODEC.toBytes(entry))));
             get(gateway.store().blobs(blob.place()).write(blob.id(), 0, data(100)));
         }
@@ -321,7 +328,7 @@ class PoolMigrationTest {
             stored.put("/" + storageClass, data);
             send("PUT", "/" + storageClass, data, "x-amz-storage-class", storageClass);
         }
-        get(new PackMaintenance(gateway).runAllNow());
+        get(new PackMaintenance(gateway.buckets(), gateway.storage(), gateway.ids()).runAllNow());
         get(plan("GLACIER", NEW).run(Duration.ZERO));
         assertThat(names(OLD)).hasSize(1);
         assertThat(names(NEW)).hasSize(1);
@@ -368,7 +375,7 @@ class PoolMigrationTest {
         IntStream.range(0, 4).forEach(i -> send("PUT", "/key" + i, data(1 << 20)));
         leaveRoom(500 << 10);
         assertThatThrownBy(() -> get(migrate(NEW))).hasMessageContaining("would lack room");
-        assertThat(get(gateway.refreshPlacement()).settings()).isEmpty();
+        assertThat(get(gateway.storage().pools().refresh()).settings()).isEmpty();
 
         leaveRoom(1500 << 10);
         CompletableFuture<Void> migration = migrate(NEW);
@@ -383,10 +390,11 @@ class PoolMigrationTest {
     @Test
     void anOlderBackupDoesNotCloseThePoolInUse() {
         get(migrate(NEW));
-        GatewayMetadataBackup backup = get(GatewayMetadataBackup.take(gateway.root()));
+        GatewayMetadataBackup backup =
+                get(GatewayMetadataBackup.take(gateway.metadata().root()));
         get(migrate(OLD));
-        get(backup.restore(gateway));
-        get(gateway.refreshPlacement());
+        get(backup.restore(gateway.metadata(), gateway.storage(), gateway.ids()));
+        get(gateway.storage().pools().refresh());
 
         put("/key");
         assertAllReadable();
@@ -403,7 +411,8 @@ class PoolMigrationTest {
         send("DELETE", "/key", Bytes.EMPTY);
         var entry = new GarbageEntry(
                 host.now().plus(Duration.ofDays(1)), List.of(new BlobRef("STANDARD", "upload", 200, 100)));
-        get(gateway.index(bucket)
+        get(gateway.storage()
+                .index(bucket)
                 .commit(new RowCompareAndSet(Bytes.of("key"))
                         .put(GarbageEntry.cell("upload"), GarbageEntry.CODEC.toBytes(entry))));
         CompletableFuture<Boolean> removal = new CompletableFuture<>();

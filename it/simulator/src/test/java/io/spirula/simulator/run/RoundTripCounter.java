@@ -1,6 +1,6 @@
 package io.spirula.simulator.run;
 
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.StoreRepair;
@@ -51,7 +51,7 @@ final class RoundTripCounter {
 
     private @Nullable Object watchResult(@Nullable Object result, Object[] args) {
         return switch (result) {
-            case Table table when !args[0].equals(GatewayStorageLayer.ROOT) -> watch(Table.class, table);
+            case Table table when !args[0].equals(GatewayMetadata.ROOT) -> watch(Table.class, table);
             case BlobStore blobs -> watch(BlobStore.class, blobs);
             case Optional<?> value
             when value.orElse(null) instanceof StoreRepair repair -> Optional.of(watch(StoreRepair.class, repair));

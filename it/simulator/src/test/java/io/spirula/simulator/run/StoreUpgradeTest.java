@@ -7,7 +7,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.it.support.Tier;
 import io.spirula.librados.ReadOperation;
 import io.spirula.librados.WriteOperation;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag(Tier.CI)
 class StoreUpgradeTest extends GatewayStoreScenario {
     private static final String TABLE = "bucket.1";
-    private static final String ROOT = GatewayStorageLayer.ROOT;
+    private static final String ROOT = GatewayMetadata.ROOT;
     private static final CellAddress CELL = new CellAddress(TableSection.CURRENT);
     private static final CellAddress SETTING = new CellAddress(TableSection.SETTING, Bytes.of("name"));
     private static final Bytes OLD = Bytes.of("setting.old");

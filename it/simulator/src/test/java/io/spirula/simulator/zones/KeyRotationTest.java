@@ -25,6 +25,7 @@ import io.spirula.rgw.rotation.KeyRotation;
 import io.spirula.rgw.rotation.KeyUseScan;
 import io.spirula.rgw.rotation.KeyZone;
 import io.spirula.rgw.storage.BucketObjects;
+import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.NewObjectMetadata;
 import io.spirula.rgw.storage.ObjectAttributeNames;
@@ -42,7 +43,6 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -73,6 +73,7 @@ class KeyRotationTest {
             a = realm.zones.getFirst();
             b = realm.zones.getLast();
             realm.await(a.gateway()
+                    .metadata()
                     .root()
                     .commit(new RowCompareAndSet(KeyRing.MASTER_KEY_ROW)
                             .put(KeyRing.MASTER_KEY, Bytes.of("ab".repeat(DataKey.BYTES)))));
@@ -87,15 +88,16 @@ class KeyRotationTest {
                             .buckets()
                             .find("", BUCKET)
                             .thenCompose(bucket -> b.gateway()
+                                    .storage()
                                     .objects(requireNonNull(bucket))
                                     .uploads()
                                     .start(Bytes.of("open"), draft, "anna"))));
             realm.untilCaughtUp();
             for (SimZone zone : realm.zones) {
-                Table stored = zone.gateway().store().table(GatewayStorageLayer.ROOT);
-                var plain = new ArrayList<>(
-                        realm.await(GatewayMetadataBackup.take(zone.gateway().root()))
-                                .entries());
+                Table stored = zone.gateway().store().table(GatewayMetadata.ROOT);
+                var plain = new ArrayList<>(realm.await(GatewayMetadataBackup.take(
+                                zone.gateway().metadata().root()))
+                        .entries());
                 plain.removeAll(realm.await(GatewayMetadataBackup.take(stored)).entries());
                 plain.forEach(entry ->
                         realm.await(stored.commit(new RowCompareAndSet(entry.row()).put(entry.cell(), entry.value()))));
@@ -119,7 +121,7 @@ class KeyRotationTest {
         }
 
         CompletableFuture<NewObjectMetadata> draft(GatewayStorageLayer gateway) {
-            DataKey key = gateway.newDataKey();
+            DataKey key = gateway.keys().newDataKey();
             return gateway.keyRing()
                     .wrap(key)
                     .thenApply(wrapped -> Map.of(
@@ -137,7 +139,8 @@ class KeyRotationTest {
             return gateway.buckets()
                     .find("", BUCKET)
                     .thenCompose(bucket -> draft(gateway)
-                            .thenCompose(draft -> gateway.objects(requireNonNull(bucket))
+                            .thenCompose(draft -> gateway.storage()
+                                    .objects(requireNonNull(bucket))
                                     .put(Bytes.of(key), draft, ByteSource.of(data), _ -> {})))
                     .thenApply(version -> acknowledged.add(version.id()));
         }
@@ -145,9 +148,9 @@ class KeyRotationTest {
         void load() {
             if (isLoaded) {
                 realm.zones.stream()
-                        .map(zone -> zone.gateways.getLast().site)
-                        .filter(Objects::nonNull)
-                        .forEach(site -> realm.inBackground("an upload", put(site.gateway(), "load" + written % 3)));
+                        .map(zone -> zone.gateways.getLast())
+                        .filter(host -> host.site != null)
+                        .forEach(host -> realm.inBackground("an upload", put(host.layer(), "load" + written % 3)));
                 realm.operator.schedule(Duration.ofMillis(700), this::load);
             }
         }
@@ -271,7 +274,7 @@ class KeyRotationTest {
         BucketObjects objects = two.a.objects(BUCKET);
         ObjectVersion large = requireNonNull(two.realm.await(objects.find(Bytes.of("old1"), null)));
         BlobAddress blob = requireNonNull(large.content().blob()).address();
-        BacktraceStore backtraces = two.a.gateway().backtraces().orElseThrow();
+        BacktraceStore backtraces = two.a.gateway().storage().backtraces().orElseThrow();
         Backtrace old = two.realm.await(backtraces.read(blob));
         two.realm.await(two.keys(two.a).rotate(ALL, true));
         var lostUpdate = new StoreRepair.AttributeChange(Map.of(), old.attributes(), List.of());
@@ -314,9 +317,13 @@ class KeyRotationTest {
         KeyRotation keys = two.keys(two.a);
         List<KeyZone> zones =
                 List.of(keys.zones().getFirst(), new NeverFinalized(keys.zones().getLast()));
-        two.realm.await(
-                new KeyRingUpkeep(two.a.gateway(), keys.reactor(), () -> CompletableFuture.completedFuture(zones))
-                        .run());
+        two.realm.await(new KeyRingUpkeep(
+                        two.a.gateway().metadata(),
+                        two.a.gateway().storage(),
+                        two.a.gateway().clock(),
+                        keys.reactor(),
+                        () -> CompletableFuture.completedFuture(zones))
+                .run());
         KeyRotation early = new KeyRotation(keys.ring(), zones, keys.reactor(), keys.out());
         assertThatThrownBy(() -> two.realm.await(early.rotate(ALL, false)))
                 .hasMessageContaining("'radosgw-admin upgrade finalize' in zone b");

@@ -65,7 +65,13 @@ class LostZoneIndexTest {
 
     private void rebuild(SimZone zone) {
         var progress = new RepairProgress(zone.gateway().clock(), line -> {});
-        realm.await(new BucketIndexRepair(zone.gateway(), zone.bucket(PLAIN), progress).rebuild(false));
+        realm.await(new BucketIndexRepair(
+                        zone.gateway().metadata().multisite(),
+                        zone.gateway().storage(),
+                        zone.gateway().ids(),
+                        zone.bucket(PLAIN),
+                        progress)
+                .rebuild(false));
     }
 
     @Test
@@ -94,9 +100,11 @@ class LostZoneIndexTest {
         put(b, PLAIN, "unsent");
         loseIndex(b, b.bucket(PLAIN));
         realm.await(b.gateway()
+                .metadata()
                 .root()
                 .commit(new RowCompareAndSet(BucketRegistry.row()).remove(BucketRegistry.cell("", PLAIN))));
         realm.await(b.gateway()
+                .metadata()
                 .root()
                 .commit(new RowCompareAndSet(ZoneConfigStore.ROW)
                         .remove(ZoneConfigStore.cell(ZoneConfigStore.COPIED))));

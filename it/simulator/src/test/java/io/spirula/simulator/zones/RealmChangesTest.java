@@ -48,9 +48,10 @@ class RealmChangesTest {
     void theFullSyncKeepsTheBucketsOfTenantsApart() {
         Bucket draft = new Bucket("t", PLAIN, "", "t$tim", Instant.EPOCH, Versioning.OFF, false, Bytes.EMPTY, Map.of());
         Bucket bucket = requireNonNull(realm.await(a.gateway().buckets().create(draft)));
-        realm.await(clients.put(a.gateway().objects(bucket), KEY, clients.data(20)));
+        realm.await(clients.put(a.gateway().storage().objects(bucket), KEY, clients.data(20)));
         found();
-        assertThat(requireNonNull(realm.await(b.gateway().objects(bucket).find(KEY, null)))
+        assertThat(requireNonNull(realm.await(
+                                b.gateway().storage().objects(bucket).find(KEY, null)))
                         .size())
                 .isEqualTo(20);
         assertThat(requireNonNull(realm.await(b.objects(PLAIN).find(KEY, null))).size())

@@ -81,7 +81,11 @@ class RealmShapesTest {
         realm.await(d.gateway().users().replace(null, new User("anna", "Anna")));
         realm.await(d.gateway()
                 .buckets()
-                .create(d.gateway().replication().locate(plain.moved(new User("anna", "Anna"), "remote"), "")));
+                .create(d.gateway()
+                        .metadata()
+                        .multisite()
+                        .callbacks()
+                        .locate(plain.moved(new User("anna", "Anna"), "remote"), "")));
         realm.untilCaughtUp();
         fill(realm, a, PLAIN, 1);
         fill(realm, c, "remote", 2);
@@ -89,14 +93,15 @@ class RealmShapesTest {
 
         assertThat(counts(realm, PLAIN)).containsExactly(1L, 1L, 0L, 0L);
         assertThat(counts(realm, "remote")).containsExactly(0L, 0L, 2L, 2L);
-        assertThat(a.gateway().location(a.bucket("remote")))
+        assertThat(a.gateway().metadata().multisite().location(a.bucket("remote")))
                 .isEqualTo(new MultisiteCallbacks.BucketLocation("far", "http://c-0"));
 
         realm.await(SimRealm.commitPeriod(c.site(), period -> period.withMasterGroup(period.group("far"))));
         realm.untilCaughtUp();
         assertThat(a.site().membership().period().master()).isEqualTo("c");
         assertThat(realm.await(a.gateway().users().find("anna"))).isNotNull();
-        assertThat(a.gateway().location(plain)).isEqualTo(new MultisiteCallbacks.BucketLocation("group", null));
+        assertThat(a.gateway().metadata().multisite().location(plain))
+                .isEqualTo(new MultisiteCallbacks.BucketLocation("group", null));
     }
 
     @Test

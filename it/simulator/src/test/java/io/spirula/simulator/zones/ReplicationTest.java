@@ -33,6 +33,7 @@ import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.sync.MultisiteAgent;
+import io.spirula.rgw.sync.OpenZone;
 import io.spirula.rgw.sync.SyncLimits;
 import io.spirula.rgw.sync.SyncVerifier;
 import io.spirula.rgw.sync.ZoneTransport;
@@ -437,9 +438,10 @@ class ReplicationTest {
         cut(true);
         SimZone.GatewayHost host = b.gateways.getFirst();
         MultisiteAgent command = realm.await(GatewayStorageLayer.open(
-                        b.gateway().store(), host, host.random, Duration.ofHours(1), EncryptionSettings.DEFAULT)
-                .thenCompose(
-                        gateway -> MultisiteAgent.open(gateway, host.host, realm.transport(host), SyncLimits.DEFAULT)));
+                                b.gateway().store(), host, host.random, Duration.ofHours(1), EncryptionSettings.DEFAULT)
+                        .thenCompose(gateway ->
+                                OpenZone.open(gateway, host.host, realm.transport(host), SyncLimits.DEFAULT)))
+                .site();
         realm.await(SimRealm.commit(command, group -> group.withMaster("b")));
         Bucket bucket = requireNonNull(realm.await(MultisiteWorkload.create(b.gateway(), "after")));
         realm.await(SimRealm.commit(command, group -> group.without("a")));
@@ -535,8 +537,9 @@ class ReplicationTest {
             signed.add(authorization);
             return CompletableFuture.completedFuture(new ZoneTransport.Reply(412, Bytes.of("4000000000000")));
         };
-        MultisiteAgent site =
-                realm.await(MultisiteAgent.open(b.gateway(), b.gateways.getFirst().host, stranger, SyncLimits.DEFAULT));
+        MultisiteAgent site = realm.await(
+                        OpenZone.open(b.gateway(), b.gateways.getFirst().host, stranger, SyncLimits.DEFAULT))
+                .site();
         assertThatThrownBy(() -> realm.await(
                         site.periods().pull("http://a-0", site.membership().self(), false)))
                 .hasMessageContaining("cannot call");
@@ -606,7 +609,13 @@ class ReplicationTest {
     }
 
     private void applyLifecycle(SimZone zone) {
-        realm.await(new LifecycleWorker(zone.gateway(), Duration.ofDays(1)).process(zone.bucket(VERSIONED)));
+        realm.await(new LifecycleWorker(
+                        zone.gateway().metadata(),
+                        zone.gateway().storage(),
+                        zone.gateway().ids(),
+                        zone.gateway().background(),
+                        Duration.ofDays(1))
+                .process(zone.bucket(VERSIONED)));
     }
 
     private @Nullable ObjectVersion current(SimZone zone) {
@@ -682,14 +691,15 @@ class ReplicationTest {
     void aClusterJoinsWithoutBucketsAndWithoutItsOwnKeyForEncryption() {
         SimRealm apart = new SimRealm(new Simulation(1), 1, 1, false);
         MultisiteAgent site = apart.zones.getFirst().site();
-        apart.await(site.gateway().keyRing().primary(KeyPurpose.SSE));
-        Bucket bucket = requireNonNull(apart.await(MultisiteWorkload.create(site.gateway(), "early")));
+        GatewayStorageLayer gateway = apart.zones.getFirst().gateway();
+        apart.await(gateway.keyRing().primary(KeyPurpose.SSE));
+        Bucket bucket = requireNonNull(apart.await(MultisiteWorkload.create(gateway, "early")));
         apart.await(
                 site.store().put(ZoneConfigStore.PERIOD, a.site().membership().period()));
         assertThatThrownBy(() -> apart.await(site.periods().prepareJoin(false))).hasMessageContaining("has buckets");
-        apart.await(site.gateway().buckets().remove(bucket));
+        apart.await(gateway.buckets().remove(bucket));
         apart.await(site.periods().prepareJoin(false));
-        assertThat(apart.await(site.gateway().keyRing().store().read()).of(KeyPurpose.SSE))
+        assertThat(apart.await(gateway.keyRing().store().read()).of(KeyPurpose.SSE))
                 .isEmpty();
     }
 }

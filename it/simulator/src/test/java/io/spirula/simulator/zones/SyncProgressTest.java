@@ -15,7 +15,7 @@ import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.ObjectAttributeNames;
 import io.spirula.rgw.storage.User;
-import io.spirula.rgw.sync.MultisiteAgent;
+import io.spirula.rgw.sync.OpenZone;
 import io.spirula.rgw.sync.SyncLimits;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
@@ -68,15 +68,15 @@ class SyncProgressTest {
         realm.link(a, b).maxBodyBytes = 1 << 20;
         SimZone.GatewayHost host = a.gateways.getFirst();
         // An administrator's command sends nothing itself, so only the log has its change.
-        MultisiteAgent command = realm.await(GatewayStorageLayer.open(
+        OpenZone command = realm.await(GatewayStorageLayer.open(
                         a.gateway().store(), host, host.random, Duration.ofHours(1), EncryptionSettings.DEFAULT)
-                .thenCompose(
-                        gateway -> MultisiteAgent.open(gateway, host.host, realm.transport(host), SyncLimits.DEFAULT)));
+                .thenCompose(gateway -> OpenZone.open(gateway, host.host, realm.transport(host), SyncLimits.DEFAULT)));
         for (int i = 0; i < 12; i++) {
             put("refused", 1_100_000);
             pass(3);
             if (i == 6) {
-                realm.await(clients.put(command.gateway().objects(a.bucket(PLAIN)), Bytes.of("key"), clients.data(10)));
+                realm.await(clients.put(
+                        command.gateway().storage().objects(a.bucket(PLAIN)), Bytes.of("key"), clients.data(10)));
             }
         }
         assertThat(hasArrived(PLAIN, "key")).isTrue();
@@ -221,11 +221,12 @@ class SyncProgressTest {
 
     @Test
     void aManagedPolicyFromASecondaryZoneFollowsTheChangesAtTheMaster() {
-        IamEntityRegistry<CustomerPolicy> secondary = IamEntityRegistry.policies(b.gateway());
+        IamEntityRegistry<CustomerPolicy> secondary =
+                IamEntityRegistry.policies(b.gateway().settings());
         CustomerPolicy empty = new CustomerPolicy("id", "", "/", "p", "", 0, "", 0, List.of());
         realm.await(secondary.create(empty.withVersion("first", 0, true)));
-        realm.await(
-                IamEntityRegistry.policies(a.gateway()).update("id", policy -> policy.withVersion("second", 0, true)));
+        realm.await(IamEntityRegistry.policies(a.gateway().settings())
+                .update("id", policy -> policy.withVersion("second", 0, true)));
         pass(30);
 
         assertThat(realm.await(secondary.list("", CustomerPolicy::document))).containsExactly("second");

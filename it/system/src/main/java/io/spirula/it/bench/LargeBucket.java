@@ -72,7 +72,7 @@ public record LargeBucket(NettyReactor reactor, BucketObjects objects, int keys)
         Bucket bucket = gateway.buckets()
                 .create(DefaultOwnership.BUCKET_OWNER.storedIn(draft))
                 .get();
-        LargeBucket large = new LargeBucket(reactor, gateway.objects(bucket), keys);
+        LargeBucket large = new LargeBucket(reactor, gateway.storage().objects(bucket), keys);
         long began = System.nanoTime();
         large.onReactor(large::fill);
         System.out.printf("%d keys written in %.0f s%n", keys, (System.nanoTime() - began) / 1e9);

@@ -18,6 +18,7 @@ import io.spirula.rgw.packer.PackSettings;
 import io.spirula.rgw.s3.S3ServiceOptions;
 import io.spirula.rgw.s3.TrustedProxyHeaders;
 import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.User;
 import io.spirula.rgw.storage.UserSettingNames;
 import io.spirula.rgw.store.GatewayStore;
@@ -76,7 +77,7 @@ public final class S3TestsGateway {
                 AllowedNotificationEndpoints.ALL,
                 true,
                 true,
-                GatewayStorageLayer.MAX_PUT_BYTES,
+                ObjectStorage.MAX_PUT_BYTES,
                 null,
                 // Without a delay, the tests meet packed objects.
                 new PackSettings(
@@ -84,7 +85,9 @@ public final class S3TestsGateway {
         GatewayServer gateway =
                 GatewayServer.open(reactor, store(reactor, args), settings).join();
         GatewayStorageLayer objects = gateway.objects();
-        DefaultOwnership.UPLOADER.storeEverywhere(objects).join(); // The suite tests Ceph's ACLs.
+        DefaultOwnership.UPLOADER
+                .storeEverywhere(objects.buckets(), objects.settings())
+                .join(); // The suite tests Ceph's ACLs.
         describe("s3 main", add(objects, user("main")));
         describe("s3 alt", add(objects, user("alt")));
         describe("s3 tenant", add(objects, user("testx$tenant")));
@@ -137,7 +140,7 @@ public final class S3TestsGateway {
     /** Adds an account with its root user. The suite knows the user's keys, and the account's id and address. */
     private static void addAccount(GatewayStorageLayer objects, String section, String id) {
         User root = user(section.replace(" ", ""));
-        User account = new AccountRegistry(objects)
+        User account = new AccountRegistry(objects.metadata(), objects.ids())
                 .create(id, "", "account" + id, id.toLowerCase(Locale.ROOT) + "@example.com")
                 .join();
         add(

@@ -8,7 +8,7 @@ import io.spirula.it.tier.SystemTest;
 import io.spirula.rgw.console.ConsoleClient;
 import io.spirula.rgw.console.ConsoleGateway;
 import io.spirula.rgw.replication.ReplicationTarget;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.User;
 import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.SyncStatus;
@@ -57,7 +57,7 @@ class ObjectConsoleTest {
                         "downloadPath",
                         directory.resolve("downloads").toString()));
         gateway = new ConsoleGateway(null);
-        gateway.storage().limitPuts(8 << 20); // Larger objects then take the paths of those above 5 GiB.
+        gateway.storage().storage().limitPuts(8 << 20); // Larger objects then take the paths of those above 5 GiB.
         root = new ConsoleClient(HttpClient.newHttpClient(), gateway.url(), "")
                 .logIn(ConsoleGateway.ACCESS_KEY, ConsoleGateway.SECRET_KEY);
         user = new ConsoleUser(browser);
@@ -517,7 +517,7 @@ class ObjectConsoleTest {
     }
 
     private static void report(long timeMs, SyncStatus.PeerZoneSyncStatus peer) {
-        new ZoneConfigStore(gateway.storage().store().table(GatewayStorageLayer.ROOT))
+        new ZoneConfigStore(gateway.storage().store().table(GatewayMetadata.ROOT))
                 .put(ZoneConfigStore.STATUS, new SyncStatus("a", timeMs, timeMs, new TreeMap<>(), List.of(peer)))
                 .join();
     }

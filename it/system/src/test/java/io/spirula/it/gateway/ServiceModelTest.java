@@ -206,7 +206,7 @@ class ServiceModelTest {
                             s3.gateway.buckets().find("", "bucket").join())
                     .table());
             List<Object> outcome = new ArrayList<>(List.of(send().toString()));
-            for (Table table : List.of(s3.gateway.root(), objects)) {
+            for (Table table : List.of(s3.gateway.metadata().root(), objects)) {
                 for (TableSection section : TableSection.values()) {
                     outcome.add(table.scan(section, Bytes.EMPTY, Bytes.EMPTY, 100)
                             .join()

@@ -23,6 +23,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import io.spirula.it.support.Tier;
 import io.spirula.mds.rank.Rank;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -249,6 +250,20 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .haveFullyQualifiedName(Rank.class.getName()));
+    }
+
+    @Test
+    void onlyTheWiringOfAGatewayKnowsItsWholeStorageLayer() { // It passes each part what it needs.
+        String ofDaemon = "GatewayStorageLayer|OpenZone|RgwMain|GatewayProvisioning|GatewayServer|S3Service|Routes";
+        String ofTools = "RadosgwAdmin|AdminInvocation|S3Import|LayoutChange";
+        check(noClasses()
+                .that()
+                .resideOutsideOfPackages("io.spirula.simulator..", "io.spirula.testing..", "io.spirula.it..")
+                .and()
+                .haveNameNotMatching(".*\\.(" + ofDaemon + "|" + ofTools + ")(\\$.*)?")
+                .should()
+                .dependOnClassesThat()
+                .haveFullyQualifiedName(GatewayStorageLayer.class.getName()));
     }
 
     @ParameterizedTest

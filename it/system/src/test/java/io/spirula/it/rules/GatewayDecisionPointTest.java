@@ -3,6 +3,7 @@ package io.spirula.it.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.spirula.it.support.Tier;
@@ -15,6 +16,8 @@ import org.junit.jupiter.api.Test;
 /** Checks that the S3 gateway decides about rights in one place, and that no operation can get around it. */
 @Tag(Tier.CI)
 class GatewayDecisionPointTest {
+    private static final String OPERATION = "(s3[.][a-z]+|iam[.]action)[.].*";
+
     private static final JavaClasses GATEWAY = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .withImportOption(location -> !location.contains("-tests.jar"))
@@ -67,8 +70,19 @@ class GatewayDecisionPointTest {
 
     @Test
     void operationsChangeTheStoreOnlyThroughTheirContext() {
-        assertThat(usersOf("GatewayStorageLayer.(objects|users|settings|root)|BucketRegistry.update"))
-                .filteredOn(name -> name.matches("(s3[.][a-z]+|iam[.]action)[.].*"))
+        assertThat(usersOf("RequestContext.(metadata|storage)|ObjectStorage.objects"
+                        + "|GatewayMetadata.(users|settings|root)|BucketRegistry.update"))
+                .filteredOn(name -> name.matches(OPERATION))
                 .containsOnly("s3.logging.LogObjectWriter"); // It writes as the logging service.
+    }
+
+    @Test
+    void operationsGetUsersAndSettingsOnlyFromTheirContext() {
+        assertThat(GATEWAY.stream()
+                        .filter(type -> type.getName().matches("io[.]spirula[.]rgw[.]" + OPERATION))
+                        .flatMap(type -> type.getFields().stream())
+                        .filter(field -> field.getRawType().getSimpleName().matches("UserRegistry|NamedDocumentStore"))
+                        .map(JavaField::getFullName))
+                .isEmpty();
     }
 }

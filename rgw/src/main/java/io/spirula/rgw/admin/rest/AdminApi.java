@@ -13,6 +13,8 @@ import io.spirula.rgw.operation.RequestAuthorization;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.replication.ReplicationStatus;
+import io.spirula.rgw.storage.EncryptionKeys;
+import io.spirula.rgw.usage.UsageLog;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -26,7 +28,12 @@ import java.util.function.Supplier;
  * @param entry the first part of the path (Ceph's rgw_admin_entry); empty to serve no administration
  * @param replicated returns the statuses of the buckets that are replicated to targets
  */
-public record AdminApi(UserAdmin users, String entry, Supplier<List<ReplicationStatus>> replicated) {
+public record AdminApi(
+        UserAdmin users,
+        String entry,
+        Supplier<List<ReplicationStatus>> replicated,
+        EncryptionKeys keys,
+        UsageLog usageLog) {
     /** The parameters that the ops log shows, by their names in radosgw-admin. Others may be secrets. */
     private static final List<String> LOGGED = List.of(
             "access",

@@ -11,7 +11,9 @@ import io.spirula.rgw.admin.UserAdmin;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.operation.RequestContext;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.User;
 import io.spirula.rgw.xml.XmlFormatter;
 import java.util.ArrayList;
@@ -95,8 +97,16 @@ record AdminApiRequest(RequestContext context, AdminApi api, List<String> path, 
         return context.query().has(name);
     }
 
-    GatewayStorageLayer gateway() {
-        return context.gateway();
+    GatewayMetadata metadata() {
+        return context.metadata();
+    }
+
+    ObjectStorage storage() {
+        return context.storage();
+    }
+
+    IdGenerator ids() {
+        return context.ids();
     }
 
     Request request() {
@@ -104,7 +114,7 @@ record AdminApiRequest(RequestContext context, AdminApi api, List<String> path, 
     }
 
     BucketAdmin buckets() {
-        return new BucketAdmin(gateway());
+        return new BucketAdmin(metadata(), storage(), ids());
     }
 
     /** Returns the parameters with the gen-secret option added if generate-key, or else its default, asks for a key. */

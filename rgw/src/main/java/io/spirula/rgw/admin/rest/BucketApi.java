@@ -25,7 +25,9 @@ final class BucketApi {
     static CompletableFuture<Response> check(AdminApiRequest call) {
         Formatter out = call.formatter();
         return find(call)
-                .thenCompose(bucket -> new BucketCheck(call.gateway(), bucket, call.parameters(), line -> {}).run(out))
+                .thenCompose(bucket -> new BucketCheck(
+                                call.metadata(), call.storage(), call.ids(), bucket, call.parameters(), line -> {})
+                        .run(out))
                 .thenApply(intact -> call.respond(out));
     }
 

@@ -92,12 +92,12 @@ final class UserApi {
     static CompletableFuture<Response> info(AdminApiRequest call) {
         return call.namedUser()
                 .thenCompose(user -> call.parameters().isOn("stats")
-                        ? call.gateway().buckets().recentUsage(user).thenApply(usage -> document(call, user, usage))
+                        ? call.metadata().buckets().recentUsage(user).thenApply(usage -> document(call, user, usage))
                         : CompletableFuture.completedFuture(document(call, user, null)));
     }
 
     static CompletableFuture<Response> list(AdminApiRequest call) {
-        MetadataAdmin metadata = new MetadataAdmin(call.gateway());
+        MetadataAdmin metadata = new MetadataAdmin(call.metadata(), call.storage(), call.ids());
         Formatter out = call.formatter();
         if (call.parameters().has("max-entries")) {
             return metadata.list("user", call.parameters(), out).thenApply(x -> call.respond(out));

@@ -32,7 +32,7 @@ final class ZoneWideApi {
 
     /** Handles {@code GET /admin/info}: returns the cluster's fsid, which Rook checks. Ceph: rgw_rest_info.cc. */
     static CompletableFuture<Response> info(AdminApiRequest call) {
-        Optional<Uuid> cluster = call.gateway().store().cluster();
+        Optional<Uuid> cluster = call.storage().store().cluster();
         Formatter out = call.formatter().openObject("dummy").openObject("info").openArray("storage_backends");
         out.openObject("dummy")
                 .put("name", cluster.isPresent() ? "rados" : "standalone")
@@ -46,33 +46,33 @@ final class ZoneWideApi {
         long max = call.parameters().number("max-entries", DEFAULT_LISTED);
         S3Error.INVALID_ARGUMENT.throwIf(max < 0, "max-entries must not be negative.");
         List<ReplicationStatus> all = call.api().replicated().get();
-        Instant now = call.gateway().clock().now();
+        Instant now = call.ids().clock().now();
         Formatter out = call.formatter().openObject("replication").put("count", all.size());
         out.objects("buckets", "bucket", ReplicationStatus.mostUrgent(all, max), status -> status.write(out, now));
         return CompletableFuture.completedFuture(call.respond(out.close()));
     }
 
     static CompletableFuture<Response> encryption(AdminApiRequest call) {
-        return call.gateway().keyRing().store().read().thenApply(keys -> {
+        return call.metadata().keyRing().store().read().thenApply(keys -> {
             Formatter out = call.formatter().openObject("encryption").openArray("summary");
-            EncryptionSummary.of(call.gateway()).forEach(line -> out.put("line", line));
+            EncryptionSummary.of(call.api().keys()).forEach(line -> out.put("line", line));
             return call.respond(KeyRingDocument.write(out.close(), keys).close());
         });
     }
 
     static CompletableFuture<Response> zone(AdminApiRequest call) {
-        return new ZoneConfigStore(call.gateway().uncachedRoot()).membership().thenApply(membership -> {
+        return new ZoneConfigStore(call.metadata().uncachedRoot()).membership().thenApply(membership -> {
             // The capability to read the zone must not give away the key of a system user.
             RealmMembership.ZoneIdentity self = new RealmMembership.ZoneIdentity(
                     membership.self().id(), membership.self().accessKey(), "");
             Formatter out = call.formatter();
-            ZoneDocument.zone(out, call.gateway().placement(), membership.period(), self);
+            ZoneDocument.zone(out, call.storage().pools().placement(), membership.period(), self);
             return call.respond(out);
         });
     }
 
     static CompletableFuture<Response> syncStatus(AdminApiRequest call) {
-        ZoneConfigStore store = new ZoneConfigStore(call.gateway().uncachedRoot());
+        ZoneConfigStore store = new ZoneConfigStore(call.metadata().uncachedRoot());
         return store.membership()
                 .thenCompose(membership -> store.find(ZoneConfigStore.STATUS, SyncStatus.class)
                         .thenApply(status ->
@@ -80,15 +80,17 @@ final class ZoneWideApi {
     }
 
     static CompletableFuture<Response> account(AdminApiRequest call) {
-        return show(call, new AccountAdmin(call.gateway()).find(call.parameters()));
+        return show(call, new AccountAdmin(call.metadata(), call.ids()).find(call.parameters()));
     }
 
     static CompletableFuture<Response> createAccount(AdminApiRequest call) {
-        return show(call, new AccountAdmin(call.gateway()).create(call.parameters()));
+        return show(call, new AccountAdmin(call.metadata(), call.ids()).create(call.parameters()));
     }
 
     static CompletableFuture<Response> removeAccount(AdminApiRequest call) {
-        return new AccountAdmin(call.gateway()).remove(call.parameters()).thenApply(AdminApiRequest::done);
+        return new AccountAdmin(call.metadata(), call.ids())
+                .remove(call.parameters())
+                .thenApply(AdminApiRequest::done);
     }
 
     private static CompletableFuture<Response> show(AdminApiRequest call, CompletableFuture<User> found) {
@@ -108,7 +110,7 @@ final class ZoneWideApi {
         if (filter.equals(UsageFilter.ALL) && !call.parameters().isOn("remove-all")) {
             throw S3Error.INVALID_ARGUMENT.exception("Removing all usage needs remove-all=true.");
         }
-        return call.gateway().usageLog().trim(filter).thenApply(AdminApiRequest::done);
+        return call.api().usageLog().trim(filter).thenApply(AdminApiRequest::done);
     }
 
     static CompletableFuture<Response> usage(AdminApiRequest call) {
@@ -119,12 +121,12 @@ final class ZoneWideApi {
                 parameters.isOn("show-entries", true),
                 parameters.isOn("show-summary", true));
         Formatter out = call.formatter();
-        return document.write(call.gateway().usageLog(), out).thenApply(x -> call.respond(out));
+        return document.write(call.api().usageLog(), out).thenApply(x -> call.respond(out));
     }
 
     static CompletableFuture<Response> metadata(AdminApiRequest call) {
         List<String> path = call.path();
-        MetadataAdmin metadata = new MetadataAdmin(call.gateway());
+        MetadataAdmin metadata = new MetadataAdmin(call.metadata(), call.storage(), call.ids());
         Formatter out = call.formatter();
         String section = path.size() < 2 ? "" : RequestText.decode(path.get(1), false);
         if (call.has("key")) {

@@ -35,8 +35,8 @@ final class AccessKeyActions {
 
     private static CompletableFuture<Response> create(IamRequest request) {
         User account = request.account();
-        User.AccessKey key = request.gateway().newAccessKey();
-        String now = request.gateway().clock().now().toString();
+        User.AccessKey key = request.ids().newAccessKey();
+        String now = request.ids().clock().now().toString();
         return UserActions.find(request)
                 .thenCompose(user -> request.users().update(user.id(), before -> {
                     request.call().require(new Right.NewKeyOf(before));

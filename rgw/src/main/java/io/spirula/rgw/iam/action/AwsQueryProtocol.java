@@ -125,7 +125,7 @@ public final class AwsQueryProtocol implements S3Operation {
     /** Returns the response to an operation. {@code result} writes its result, and is null if it has none. */
     public static Response respond(
             RequestContext call, String action, String namespace, @Nullable Consumer<XmlWriter> result) {
-        String id = call.gateway().uniqueName();
+        String id = call.ids().unique();
         XmlWriter xml = new XmlWriter().start(action + "Response", "xmlns=\"" + namespace + "\"");
         if (result != null) {
             result.accept(xml.start(action + "Result"));

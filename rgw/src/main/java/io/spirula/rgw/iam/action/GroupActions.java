@@ -84,7 +84,7 @@ final class GroupActions {
         String owner = owner(request);
         User account = Objects.requireNonNull(request.caller().owner());
         IamGroup group = new IamGroup(
-                request.gateway().uniqueName(),
+                request.ids().unique(),
                 owner,
                 request.path("Path", "/"),
                 request.name("GroupName", MAX_NAME),

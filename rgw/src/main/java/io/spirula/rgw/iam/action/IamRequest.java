@@ -16,7 +16,7 @@ import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Arn;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.User;
 import io.spirula.rgw.storage.UserRegistry;
 import io.spirula.rgw.xml.XmlWriter;
@@ -44,8 +44,8 @@ record IamRequest(RequestContext call, QueryParameters form) {
     private static final int MAX_TAG_VALUE = 256;
     static final int PAGE = 100;
 
-    GatewayStorageLayer gateway() {
-        return call.gateway();
+    IdGenerator ids() {
+        return call.ids();
     }
 
     UserRegistry users() {
@@ -53,15 +53,15 @@ record IamRequest(RequestContext call, QueryParameters form) {
     }
 
     IamEntityRegistry<IamGroup> groups() {
-        return IamEntityRegistry.groups(gateway()).in(call.settings());
+        return IamEntityRegistry.groups(call.settings());
     }
 
     IamEntityRegistry<Role> roles() {
-        return IamEntityRegistry.roles(gateway()).in(call.settings());
+        return IamEntityRegistry.roles(call.settings());
     }
 
     IamEntityRegistry<CustomerPolicy> policies() {
-        return IamEntityRegistry.policies(gateway()).in(call.settings());
+        return IamEntityRegistry.policies(call.settings());
     }
 
     ManagedPolicyLookup managedPolicies() {
@@ -69,7 +69,7 @@ record IamRequest(RequestContext call, QueryParameters form) {
     }
 
     IamEntityRegistry<OidcProvider> providers() {
-        return IamEntityRegistry.providers(gateway()).in(call.settings());
+        return IamEntityRegistry.providers(call.settings());
     }
 
     Caller caller() {
@@ -77,7 +77,7 @@ record IamRequest(RequestContext call, QueryParameters form) {
     }
 
     long nowMs() {
-        return gateway().clock().now().toEpochMilli();
+        return ids().clock().now().toEpochMilli();
     }
 
     /** Returns the sender's IAM account. Fails with MethodNotAllowed if there is none, as from radosgw. */

@@ -107,7 +107,7 @@ public final class ManagedPolicyActions {
 
     private static CompletableFuture<Response> create(IamRequest request) {
         CustomerPolicy empty = new CustomerPolicy(
-                request.gateway().uniqueName(),
+                request.ids().unique(),
                 request.owner(),
                 request.path("Path", "/"),
                 checkName(request.required("PolicyName")),

@@ -63,7 +63,7 @@ final class OidcProviderActions {
 
     private static CompletableFuture<Response> create(IamRequest request) {
         OidcProvider provider = new OidcProvider(
-                request.gateway().uniqueName(),
+                request.ids().unique(),
                 request.owner(),
                 request.required("Url"),
                 request.nowMs(),

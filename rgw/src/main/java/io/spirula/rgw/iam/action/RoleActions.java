@@ -119,7 +119,7 @@ final class RoleActions {
 
     private static CompletableFuture<Response> create(IamRequest request) {
         Role role = new Role(
-                request.gateway().uniqueName(),
+                request.ids().unique(),
                 request.caller().tenant(),
                 request.caller().identity().account(),
                 request.path("Path", "/"),

@@ -6,7 +6,6 @@ import io.spirula.rgw.iam.Caller;
 import io.spirula.rgw.iam.IdentityPolicies;
 import io.spirula.rgw.iam.Role;
 import io.spirula.rgw.iam.SessionLineage;
-import io.spirula.rgw.iam.SessionTokens;
 import io.spirula.rgw.iam.StsSession;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.Authorizer;
@@ -204,7 +203,7 @@ final class StsActions {
             StsSession.@Nullable AssumedRole role,
             SessionLineage lineage,
             StsSession.@Nullable WebUser web) {
-        User.AccessKey key = request.gateway().newAccessKey();
+        User.AccessKey key = request.ids().newAccessKey();
         return new StsSession(
                 key.accessKey(),
                 key.secretKey(),
@@ -235,7 +234,7 @@ final class StsActions {
     static CompletableFuture<Response> answer(IamRequest request, StsSession session, Consumer<XmlWriter> more) {
         return request.call()
                 .confirmRights()
-                .thenCompose(unused -> new SessionTokens(request.gateway()).seal(session))
+                .thenCompose(unused -> request.call().sessionTokens().seal(session))
                 .thenApply(token -> request.answer(xml -> {
                     request.logIssuedKey(session.accessKey());
                     xml.start("Credentials")

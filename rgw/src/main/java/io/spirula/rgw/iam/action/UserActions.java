@@ -92,10 +92,10 @@ final class UserActions {
         String name = request.name("UserName", MAX_NAME);
         String path = request.path("Path", "/");
         request.authorize(Arn.ofIam(account.id(), "user" + path + name), "");
-        String id = request.gateway().uniqueName();
+        String id = request.ids().unique();
         User draft = new User(account.tenant().isEmpty() ? id : account.tenant() + "$" + id, name);
         User user = AccountRegistry.member(
-                draft, account.id(), path, request.gateway().clock().now());
+                draft, account.id(), path, request.ids().clock().now());
         return visible(request)
                 .thenCompose(users -> {
                     AccountRegistry.EntityLimit.USERS.requireMore(account, users.size());

@@ -202,7 +202,7 @@ public record WebIdentityAction(IssuerCache issuers, Executor reactor, BiFunctio
         String identity = claims.text("iss") + " " + claims.subject();
         User draft = newUser.apply(id, claims.displayName())
                 .withSetting(UserSettingNames.WEB_IDENTITY, identity)
-                .withSetting(UserSettingNames.INCARNATION, request.gateway().uniqueName());
+                .withSetting(UserSettingNames.INCARNATION, request.ids().unique());
         return request.users()
                 .find(id)
                 .thenCompose(found ->

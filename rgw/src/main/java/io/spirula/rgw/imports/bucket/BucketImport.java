@@ -16,7 +16,6 @@ import io.spirula.rgw.replication.ReplicationTarget;
 import io.spirula.rgw.s3.bucket.CreateBucket;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketObjects;
-import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.MultipartUploads;
 import io.spirula.rgw.storage.NamedDocumentStore;
 import io.spirula.rgw.storage.ObjectAttributeNames;
@@ -98,25 +97,29 @@ final class BucketImport {
             warnOfSuspendedRules(found);
             throw e;
         }
-        objects = context.gateway().objects(bucket);
+        objects = context.storage().objects(bucket);
         verification = new ImportVerification(context, report, objects);
-        start = context.gateway().clock().now();
+        start = context.ids().clock().now();
     }
 
     private Bucket findOrCreate(String name) {
         CreateBucket.checkName(name);
         S3Error.INVALID_BUCKET_NAME.throwIf(name.equals("admin"), "This path belongs to the Admin Operations API.");
-        GatewayStorageLayer gateway = context.gateway();
         User owner = context.options().owner();
         Bucket draft = new Bucket(
                 owner.tenant(), name, "", owner.id(), Instant.EPOCH, Versioning.OFF, false, Bytes.EMPTY, Map.of());
-        Bucket found = S3Error.NO_SUCH_BUCKET.throwIfNull(context.await(() -> gateway.buckets()
-                .create(gateway.replication().locate(DefaultOwnership.BUCKET_OWNER.storedIn(draft), ""))
-                .thenCompose(x -> gateway.buckets().find(owner.tenant(), name))));
+        Bucket found = S3Error.NO_SUCH_BUCKET.throwIfNull(context.await(() -> context.metadata()
+                .buckets()
+                .create(context.metadata()
+                        .multisite()
+                        .callbacks()
+                        .locate(DefaultOwnership.BUCKET_OWNER.storedIn(draft), ""))
+                .thenCompose(x -> context.metadata().buckets().find(owner.tenant(), name))));
         S3Error.BUCKET_ALREADY_EXISTS.throwUnless(
                 found.owner().equals(owner.id()), "The bucket belongs to another user here.");
         S3Error.PERMANENT_REDIRECT.throwIf(
-                gateway.location(found).elsewhere() != null, "The bucket is in another zone group.");
+                context.metadata().multisite().location(found).elsewhere() != null,
+                "The bucket is in another zone group.");
         return found;
     }
 
@@ -127,7 +130,7 @@ final class BucketImport {
             return;
         }
         ReplicationTarget target =
-                context.await(() -> ReplicationTarget.find(context.gateway().settings(), replication.target()));
+                context.await(() -> ReplicationTarget.find(context.metadata().settings(), replication.target()));
         if (target != null && target.url().equals(context.source().url())) {
             throw new S3ClientException("it is replicated to this source, so an import would duplicate its new"
                     + " versions and bring back deleted objects; to import anyway, run 'bucket replication disable'");
@@ -136,7 +139,7 @@ final class BucketImport {
 
     /** A mistyped source would replace or remove the objects of an earlier import. */
     private void requireSameSource(Bucket found) {
-        NamedDocumentStore memory = context.gateway().settings(found);
+        NamedDocumentStore memory = context.storage().settings(found);
         String source = context.source().url() + "/" + sourceBucket;
         String earlier = context.await(() -> memory.find(ConfigurationImport.KIND, SOURCE));
         if (earlier != null && !earlier.equals(source) && !context.options().allowOtherSource()) {
@@ -149,13 +152,13 @@ final class BucketImport {
 
     /** Gives a bucket MinIO's access rules once, unless they would change the meaning of a policy that it has. */
     private void adoptMinioRules(Bucket found) {
-        GatewayStorageLayer gateway = context.gateway();
-        NamedDocumentStore memory = gateway.settings(found);
+        NamedDocumentStore memory = context.storage().settings(found);
         if (context.await(() -> memory.find(ConfigurationImport.KIND, ACCESS_RULES)) != null) {
             return;
         }
 
-        Bucket now = context.await(() -> gateway.buckets()
+        Bucket now = context.await(() -> context.metadata()
+                .buckets()
                 .update(
                         found,
                         known ->
@@ -171,7 +174,7 @@ final class BucketImport {
     }
 
     private void suspendLifecycle(Bucket known, boolean suspended) {
-        context.await(() -> context.gateway()
+        context.await(() -> context.metadata()
                 .buckets()
                 .update(known, now -> now.withDocument(LifecycleWorker.SUSPENDED, suspended ? "true" : null)));
     }

@@ -11,7 +11,6 @@ import io.spirula.rgw.auth.AuthType;
 import io.spirula.rgw.auth.AuthenticatedRequest;
 import io.spirula.rgw.iam.Caller;
 import io.spirula.rgw.iam.CallerResolver;
-import io.spirula.rgw.message.BufferedBody;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
@@ -151,19 +150,19 @@ final class ConfigurationImport {
     /** Returns whether the bucket has a configuration that no import has copied. */
     private boolean isSetHere(String name, Bucket bucket) {
         String here = document(bucket, name);
-        String last = context.await(() -> context.gateway().settings(bucket).find(KIND, name));
+        String last = context.await(() -> context.storage().settings(bucket).find(KIND, name));
         return !here.isEmpty() && (last == null || !last.equals(STORING) && !last.endsWith(hash(here)));
     }
 
     private Bucket reload(Bucket bucket) {
         return S3Error.NO_SUCH_BUCKET.throwIfNull(
-                context.await(() -> context.gateway().buckets().findAgain(bucket)));
+                context.await(() -> context.metadata().buckets().findAgain(bucket)));
     }
 
     private void copy(Configuration configuration, Bucket bucket) {
         String name = configuration.name;
         String wanted = name.equals(VERSIONING) ? versioning : adapt(name, read(name), bucket);
-        NamedDocumentStore memory = context.gateway().settings(bucket);
+        NamedDocumentStore memory = context.storage().settings(bucket);
         String stored = context.await(() -> memory.find(KIND, name));
         String last = stored == null ? ABSENT + ABSENT : stored;
         if (last.startsWith(hash(wanted)) || wanted.isEmpty() && name.equals(VERSIONING)) {
@@ -288,17 +287,17 @@ final class ConfigurationImport {
         Request put = new Request("PUT", "/" + bucket.name(), "", new Headers(), ByteSource.of(body), "", false);
         var authorization = new RequestAuthorization(
                 new Authorizer(),
-                new CallerResolver(context.gateway(), null),
-                context.gateway().metadataRevision(),
+                new CallerResolver(context.metadata(), context.ids(), null),
+                context.metadata().revision(),
                 null);
         RequestContext call = new RequestContext(
-                context.gateway(),
+                context.metadata(),
+                context.storage(),
+                context.ids(),
                 authorization,
                 new AuthenticatedRequest(null, null, null, AuthType.ANONYMOUS, put, body.size(), new Headers()),
                 Caller.ANONYMOUS,
-                new BufferedBody(BufferedBody.newBudget(
-                                context.gateway().heapBytes(), context.gateway().tenants())
-                        .newAccount("(import)")),
+                context.documentMemory().get(),
                 new ResponseKeepAlive(context.reactor()),
                 EvaluationBudget.ofRequest(),
                 UserThrottle.NONE,

@@ -2,7 +2,11 @@ package io.spirula.rgw.imports.bucket;
 
 import io.spirula.common.admin.http.BlockingReactorCall;
 import io.spirula.common.env.Reactor;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.message.BufferedBody;
+import io.spirula.rgw.storage.EncryptionKeys;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.store.StoreException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -14,11 +18,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * The two sides of an import, and its options.
  *
+ * @param documentMemory returns the memory for one configuration of a bucket
  * @param reactor the only thread that may call the gateway's storage layer
  * @param threads run the blocking reads of the source
  */
 record ImportContext(
-        SourceServer source, GatewayStorageLayer gateway, Reactor reactor, Executor threads, S3Import.Options options) {
+        SourceServer source,
+        GatewayMetadata metadata,
+        ObjectStorage storage,
+        EncryptionKeys keys,
+        IdGenerator ids,
+        Supplier<BufferedBody> documentMemory,
+        Reactor reactor,
+        Executor threads,
+        S3Import.Options options) {
     /** A call may consist of thousands of requests to the store, each of which has a shorter deadline. */
     private static final Duration CALL_TIMEOUT = Duration.ofHours(1);
 

@@ -48,8 +48,8 @@ final class ImportLock implements AutoCloseable {
      * @throws CancellationException if another import does not end in time
      */
     synchronized void acquire(Bucket bucket) {
-        NamedDocumentStore settings = context.gateway().settings(bucket);
-        Clock clock = context.gateway().clock();
+        NamedDocumentStore settings = context.storage().settings(bucket);
+        Clock clock = context.ids().clock();
         RetryBackoff.Retries retries = RETRY.start(clock, ThreadLocalRandom.current(), WAIT_MAX);
         long changedNanos = clock.nanoTime();
         String seen = null;
@@ -78,7 +78,7 @@ final class ImportLock implements AutoCloseable {
     }
 
     private boolean take(NamedDocumentStore settings, @Nullable String before) {
-        String token = context.gateway().uniqueName();
+        String token = context.ids().unique();
         boolean taken = context.await(() -> settings.replace(ConfigurationImport.KIND, NAME, before, token));
         held = taken ? new Held(settings, token) : null;
         return taken;

@@ -184,7 +184,7 @@ final class ImportVerification {
                                         && !(version.isCopiedAs(stored)
                                                 && TagsAndLocks.of(stored).areImportedIn(stored)),
                                 "A client has changed it here.");
-                        ObjectLock.checkDelete(stored, context.gateway().clock().now(), false);
+                        ObjectLock.checkDelete(stored, context.ids().clock().now(), false);
                     }));
             report.count(ImportReport.Outcome.REMOVED);
         } catch (S3Exception e) {

@@ -3,8 +3,8 @@ package io.spirula.rgw.imports.bucket;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.s3.S3ClientException;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.MultipartUploads;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -75,7 +75,7 @@ record PartSizes(List<Long> bytes, boolean isGuess, boolean hasPartNumbers) {
     private static boolean fit(List<Long> sizes, long totalBytes, int count) {
         return sizes.size() == count
                 && !sizes.subList(0, count - 1).contains(0L)
-                && sizes.stream().allMatch(size -> size >= 0 && size <= GatewayStorageLayer.MAX_PUT_BYTES)
+                && sizes.stream().allMatch(size -> size >= 0 && size <= ObjectStorage.MAX_PUT_BYTES)
                 && sizes.stream().mapToLong(size -> size).sum() == totalBytes;
     }
 

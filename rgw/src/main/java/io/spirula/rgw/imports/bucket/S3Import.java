@@ -2,10 +2,12 @@ package io.spirula.rgw.imports.bucket;
 
 import io.spirula.common.http.message.UriEncoding;
 import io.spirula.common.s3.S3ClientException;
+import io.spirula.rgw.message.BufferedBody;
 import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.User;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.sync.MultisiteAgent;
+import io.spirula.rgw.sync.OpenZone;
 import io.spirula.rgw.xml.XmlElement;
 import java.io.PrintStream;
 import java.util.List;
@@ -17,6 +19,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Imports buckets one after the other, and prints the progress and the results. */
 public final class S3Import implements AutoCloseable {
@@ -61,13 +64,25 @@ public final class S3Import implements AutoCloseable {
     private boolean hasBegun;
 
     /** Creates an import into a zone. The zone's storage layer must serve nothing else. */
-    public S3Import(SourceServer source, MultisiteAgent zone, Options options, PrintStream out, PrintStream err) {
+    public S3Import(SourceServer source, OpenZone zone, Options options, PrintStream out, PrintStream err) {
         this.out = out;
         this.err = err;
-        context = new ImportContext(source, zone.gateway(), zone.reactor(), threads, options);
-        zone.gateway()
-                .computeOn(task ->
-                        CompletableFuture.runAsync(task, threads).whenCompleteAsync((x, y) -> {}, zone.reactor()));
+        GatewayStorageLayer gateway = zone.gateway();
+        Supplier<BufferedBody> memory = () -> new BufferedBody(
+                BufferedBody.newBudget(gateway.heapBytes(), gateway.tenants()).newAccount("(import)"));
+        context = new ImportContext(
+                source,
+                gateway.metadata(),
+                gateway.storage(),
+                gateway.keys(),
+                gateway.ids(),
+                memory,
+                zone.site().reactor(),
+                threads,
+                options);
+        gateway.storage()
+                .computeOn(task -> CompletableFuture.runAsync(task, threads)
+                        .whenCompleteAsync((x, y) -> {}, zone.site().reactor()));
     }
 
     /** Imports all buckets that the source lists. Returns whether nothing has failed. */

@@ -16,12 +16,13 @@ import io.spirula.rgw.s3.object.PutObject;
 import io.spirula.rgw.s3.object.StorageClasses;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketObjects;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.MultipartUpload;
 import io.spirula.rgw.storage.MultipartUploads;
 import io.spirula.rgw.storage.NewObjectMetadata;
 import io.spirula.rgw.storage.NotificationEventCause;
 import io.spirula.rgw.storage.ObjectAttributeNames;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.UploadedPart;
 import java.util.ArrayList;
@@ -83,7 +84,7 @@ final class VersionCopy {
         source = context.source();
         version = withEtag(source, sourceBucket, planned.source());
         key = Bytes.of(version.key());
-        objects = context.gateway()
+        objects = context.storage()
                 .objects(bucket, NotificationEventCause.NONE, context.options().owner())
                 .importing(new BucketObjects.Origin(
                         planned.order(), version.isNull(), version.deleteMarker(), version.modified()));
@@ -140,7 +141,7 @@ final class VersionCopy {
                 warnings.add("the source does not tell the sizes of its parts, so it has other parts here");
             }
         }
-        return version.size() > GatewayStorageLayer.MAX_PUT_BYTES
+        return version.size() > ObjectStorage.MAX_PUT_BYTES
                 ? copyInOneRequest(PartSizes.ranges(version.size()), false)
                 : source.retry(this::copyWhole);
     }
@@ -256,7 +257,7 @@ final class VersionCopy {
             long end = part.offset + length;
             String range = "bytes " + part.offset + "-" + (end - 1) + "/" + version.size();
             if (length <= 0
-                    || length > GatewayStorageLayer.MAX_PUT_BYTES
+                    || length > ObjectStorage.MAX_PUT_BYTES
                     || !answer.headers().get("content-range", range).equals(range)
                     || (part.number == part.count ? end != version.size() : end >= version.size())) {
                 throw new PartsUnavailable();
@@ -318,7 +319,7 @@ final class VersionCopy {
             warnings.add("the source withholds metadata that does not fit into headers");
         }
         String storageClass = headers.get("x-amz-storage-class", StorageClasses.STANDARD);
-        if (!StorageClasses.exists(context.gateway().placement(), storageClass)) {
+        if (!StorageClasses.exists(context.storage().pools().placement(), storageClass)) {
             warnings.add("its storage class does not exist here, so it has STANDARD");
             storageClass = StorageClasses.STANDARD;
         }
@@ -343,17 +344,17 @@ final class VersionCopy {
 
     /** Returns the default encryption here, or else SSE-S3 if the source or the zone's gateways encrypt. */
     private ServerSideEncryption encryption(@Nullable String atSource) {
-        GatewayStorageLayer gateway = context.gateway();
-        ServerSideEncryption encryption = context.await(() -> ServerSideEncryption.ofBucket(gateway, bucket));
+        ServerSideEncryption encryption = context.await(() -> ServerSideEncryption.ofBucket(context.keys(), bucket));
         String wanted = atSource;
         if (encryption.key() == null && wanted == null) {
-            wanted = context.await(() -> new EncryptAllRecord(gateway.store().table(GatewayStorageLayer.ROOT)).read());
+            wanted = context.await(
+                    () -> new EncryptAllRecord(context.storage().store().table(GatewayMetadata.ROOT)).read());
         }
         if (wanted != null && !wanted.equals("AES256") && !encryption.isKms()) {
             warnings.add("it is encrypted with SSE-S3 instead of SSE-KMS");
         }
         return encryption.key() == null && wanted != null
-                ? context.await(() -> ServerSideEncryption.ofSseS3(gateway))
+                ? context.await(() -> ServerSideEncryption.ofSseS3(context.keys()))
                 : encryption;
     }
 

@@ -5,8 +5,9 @@ import io.spirula.rgw.iam.CustomerPolicy;
 import io.spirula.rgw.iam.IamEntityRegistry;
 import io.spirula.rgw.iam.IamGroup;
 import io.spirula.rgw.iam.IdentityPolicies;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.NamedDocumentStore;
 import io.spirula.rgw.storage.User;
+import io.spirula.rgw.storage.UserRegistry;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
@@ -28,18 +29,18 @@ public record ImportTarget(
         Map<String, String> groups) {
     private static final int PAGE = 32;
 
-    public static CompletableFuture<ImportTarget> read(GatewayStorageLayer gateway) {
+    public static CompletableFuture<ImportTarget> read(UserRegistry userRegistry, NamedDocumentStore settings) {
         ImportTarget target = new ImportTarget(new TreeMap<>(), new HashMap<>(), new HashMap<>(), new HashMap<>());
         return AsyncLoop.follow(
                         "",
-                        after -> gateway.users().list(after, PAGE).thenApply(page -> {
+                        after -> userRegistry.list(after, PAGE).thenApply(page -> {
                             page.forEach(target::add);
                             return page.reversed().stream().findFirst().map(User::id);
                         }))
-                .thenCompose(x -> IamEntityRegistry.policies(gateway).list("", CustomerPolicy::summary))
+                .thenCompose(x -> IamEntityRegistry.policies(settings).list("", CustomerPolicy::summary))
                 .thenAccept(all -> all.forEach(policy -> target.policies.put(policy.key(), policy)))
                 .thenCompose(x ->
-                        IamEntityRegistry.groups(gateway).list("", group -> group.withPolicies(IdentityPolicies.NONE)))
+                        IamEntityRegistry.groups(settings).list("", group -> group.withPolicies(IdentityPolicies.NONE)))
                 .thenAccept(all -> all.forEach((IamGroup group) -> target.groups.put(group.key(), group.id())))
                 .thenApply(x -> target);
     }

@@ -55,11 +55,12 @@ record ImportedGroup(
 
     @Override
     public CompletableFuture<Commit> plan(PlanContext context, PlanReport report) {
-        IamEntityRegistry<IamGroup> groups = IamEntityRegistry.groups(context.gateway());
+        IamEntityRegistry<IamGroup> groups =
+                IamEntityRegistry.groups(context.metadata().settings());
         return groups.find(id).thenApply(stored -> {
             if (stored == null) {
                 report.change(isEnabled ? "create" : "create, with a policy that denies everything");
-                return () -> groups.add(create(context.gateway().clock().now().toEpochMilli()));
+                return () -> groups.add(create(context.ids().clock().now().toEpochMilli()));
             }
             report.change(stored, edit(stored), "set the policies");
             return () -> groups.update(id, this::edit).thenApply(x -> true);

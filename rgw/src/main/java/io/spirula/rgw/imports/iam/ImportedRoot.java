@@ -25,7 +25,7 @@ record ImportedRoot(Origin origin) implements Declared {
 
     @Override
     public CompletableFuture<Commit> plan(PlanContext context, PlanReport report) {
-        UserRegistry users = context.gateway().users();
+        UserRegistry users = context.metadata().users();
         return users.find(User.FIRST).thenApply(root -> {
             if (root == null) {
                 throw origin.mistake("the gateway's root has been deleted");

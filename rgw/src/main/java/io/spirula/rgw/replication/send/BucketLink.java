@@ -15,15 +15,21 @@ import io.spirula.rgw.replication.ReplicationLog;
 import io.spirula.rgw.replication.ReplicationTarget;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketObjects;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.ObjectVersion;
+import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** A bucket, its configuration and its copy at the target. */
 public record BucketLink(
-        GatewayStorageLayer gateway,
+        GatewayMetadata metadata,
+        ObjectStorage storage,
+        IdGenerator ids,
+        BackgroundTasks background,
         Bucket bucket,
         ReplicationConfiguration configuration,
         TargetBucket remote,
@@ -31,20 +37,26 @@ public record BucketLink(
     /** Finds the keys of encrypted versions. */
     public interface DataKeys {
         /** Returns the data key of a version with SSE-S3 or SSE-KMS, or null if it is not encrypted. */
-        CompletableFuture<@Nullable DataKey> of(GatewayStorageLayer gateway, Bucket bucket, ObjectVersion version);
+        CompletableFuture<@Nullable DataKey> of(Bucket bucket, ObjectVersion version);
     }
 
     /**
      * Creates the link of a bucket that has a configuration. Fails with an S3Exception if it may not use the target.
      */
     public static CompletableFuture<BucketLink> open(
-            GatewayStorageLayer gateway, Bucket bucket, S3Transport transport, DataKeys keys) {
+            GatewayMetadata metadata,
+            ObjectStorage storage,
+            IdGenerator ids,
+            BackgroundTasks background,
+            Bucket bucket,
+            S3Transport transport,
+            DataKeys keys) {
         ReplicationConfiguration configuration = requireNonNull(ReplicationConfiguration.of(bucket));
-        return ReplicationTarget.find(gateway.settings(), configuration.target())
+        return ReplicationTarget.find(metadata.settings(), configuration.target())
                 .thenApply(stored -> {
                     var remote = new TargetBucket(
-                            transport, configuration.require(stored, bucket), configuration.bucket(), gateway.clock());
-                    return new BucketLink(gateway, bucket, configuration, remote, keys);
+                            transport, configuration.require(stored, bucket), configuration.bucket(), ids.clock());
+                    return new BucketLink(metadata, storage, ids, background, bucket, configuration, remote, keys);
                 });
     }
 
@@ -57,21 +69,20 @@ public record BucketLink(
     }
 
     ReplicationLog log() {
-        return new ReplicationLog(gateway, bucket);
+        return new ReplicationLog(metadata, storage.store(), ids, bucket);
     }
 
     BucketObjects objects() {
-        return gateway.objects(bucket);
+        return storage.objects(bucket);
     }
 
     Instant now() {
-        return gateway.clock().steadyNow();
+        return ids.clock().steadyNow();
     }
 
     /** Returns a range of a version's data in plain text. */
     CompletableFuture<ByteSource> read(Bytes key, ObjectVersion version, long from, long length) {
-        return keys.of(gateway, bucket, version)
-                .thenCompose(dataKey -> objects().read(key, version, dataKey, from, length));
+        return keys.of(bucket, version).thenCompose(dataKey -> objects().read(key, version, dataKey, from, length));
     }
 
     /** Reads a range of a version's data, and returns its MD5. */

@@ -194,7 +194,7 @@ final class BucketReplicator {
     /** Starts a task, unless it is running or its time has not come. */
     private void start(String task, long notBeforeNanos, Supplier<CompletableFuture<Void>> work) {
         if (nanoTime() - notBeforeNanos >= 0 && running.add(task)) {
-            link.gateway().background().start(taskName(task), () -> whileActive(work), () -> running.remove(task));
+            link.background().start(taskName(task), () -> whileActive(work), () -> running.remove(task));
         }
     }
 
@@ -240,8 +240,9 @@ final class BucketReplicator {
     private CompletableFuture<Boolean> compareInTurn() {
         Bytes queue = Bytes.of(Integer.toString(Math.floorMod(link.bucket().id().hashCode(), COMPARISON_QUEUES)));
         CompletableFuture<Boolean> hasMore = new CompletableFuture<>();
-        return link.gateway()
-                .queues("compare with the target " + link.target().name())
+        return link.storage()
+                .queues()
+                .ofTable("compare with the target " + link.target().name())
                 .add(
                         queue,
                         () -> FutureFailures.attempt(this::compareSome).handle((more, error) -> {
@@ -330,16 +331,14 @@ final class BucketReplicator {
                 inFlight.add(key);
                 position =
                         new ScanPosition(TableSection.PENDING, Bytes.concat(List.of(key, Bytes.zeros(1))), Bytes.EMPTY);
-                link.gateway()
-                        .background()
-                        .start(taskName("replicate a key of"), () -> whileActive(() -> replicate(key)), () -> {
-                            inFlight.remove(key);
-                            slots.release(bytes);
-                            if (hasSkippedKey && TransferSlots.isHuge(bytes)) {
-                                hasSkippedKey = false;
-                                startPass(nanoTime());
-                            }
-                        });
+                link.background().start(taskName("replicate a key of"), () -> whileActive(() -> replicate(key)), () -> {
+                    inFlight.remove(key);
+                    slots.release(bytes);
+                    if (hasSkippedKey && TransferSlots.isHuge(bytes)) {
+                        hasSkippedKey = false;
+                        startPass(nanoTime());
+                    }
+                });
             } else if (hasSlots) {
                 slots.release(bytes);
             } else {
@@ -353,7 +352,7 @@ final class BucketReplicator {
         Function<Throwable, CompletableFuture<Void>> blame =
                 error -> isActive() ? target.blame(error) : CompletableFuture.failedFuture(error);
         // The agent notices a change of the bucket only after a while.
-        return link.gateway()
+        return link.metadata()
                 .buckets()
                 .findAgain(link.bucket())
                 .thenCompose(now -> now != null

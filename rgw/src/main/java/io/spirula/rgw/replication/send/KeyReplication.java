@@ -100,8 +100,9 @@ final class KeyReplication {
         return within.apply(SHORT_HISTORY)
                 .exceptionallyCompose(FutureFailures.on(
                         KeyHistory.TooLong.class,
-                        () -> link.gateway()
-                                .queues("replicate a key with many versions")
+                        () -> link.storage()
+                                .queues()
+                                .ofTable("replicate a key with many versions")
                                 .add(
                                         Bytes.EMPTY,
                                         () -> MarkThinning.run(link.log(), key)

@@ -14,8 +14,10 @@ import io.spirula.rgw.replication.ReplicationStatus;
 import io.spirula.rgw.replication.ReplicationTarget;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketRegistry;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.NamedDocumentStore;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.store.CachedTable;
 import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Duration;
@@ -48,7 +50,10 @@ public final class ReplicationAgent implements AutoCloseable {
     /** The factor between the time that listing the buckets has taken, and the pause before the next listing. */
     private static final int REST = 10;
 
-    private final GatewayStorageLayer gateway;
+    private final GatewayMetadata metadata;
+    private final ObjectStorage storage;
+    private final IdGenerator ids;
+    private final BackgroundTasks background;
     private final Reactor reactor;
     private final S3Transport transport;
     private final BucketLink.DataKeys keys;
@@ -66,12 +71,21 @@ public final class ReplicationAgent implements AutoCloseable {
 
     /** @param reactor the reactor on which the gateway's store and the transport complete their futures */
     public ReplicationAgent(
-            GatewayStorageLayer gateway, Reactor reactor, S3Transport transport, BucketLink.DataKeys keys) {
-        this.gateway = gateway;
+            GatewayMetadata metadata,
+            ObjectStorage storage,
+            IdGenerator ids,
+            BackgroundTasks background,
+            Reactor reactor,
+            S3Transport transport,
+            BucketLink.DataKeys keys) {
+        this.metadata = metadata;
+        this.storage = storage;
+        this.ids = ids;
+        this.background = background;
         this.reactor = reactor;
         this.transport = transport;
         this.keys = keys;
-        name = gateway.uniqueName();
+        name = ids.unique();
         unsettled = new UnsettledWrites(reactor.clock(), this::later);
     }
 
@@ -92,7 +106,7 @@ public final class ReplicationAgent implements AutoCloseable {
             return;
         }
         long startNanos = reactor.clock().nanoTime();
-        gateway.background().startRecurring("find the buckets to replicate", this::listBuckets, () -> {
+        background.startRecurring("find the buckets to replicate", this::listBuckets, () -> {
             statuses = watches.values().stream()
                     .flatMap(watch -> watch.status().stream())
                     .sorted(Comparator.comparing(ReplicationStatus::bucket))
@@ -111,7 +125,7 @@ public final class ReplicationAgent implements AutoCloseable {
     }
 
     private CompletableFuture<Void> listBuckets() {
-        long revision = gateway.metadataRevision();
+        long revision = metadata.revision();
         long startNanos = reactor.clock().nanoTime();
         if (revision == listedRevision
                 && revision != CachedTable.UNKNOWN_REVISION
@@ -120,10 +134,10 @@ public final class ReplicationAgent implements AutoCloseable {
         }
         Set<String> seen = new HashSet<>();
         // A gateway that has never had a target does not read its buckets.
-        return ReplicationTarget.wasEverAdded(gateway.settings())
+        return ReplicationTarget.wasEverAdded(metadata.settings())
                 .thenCompose(any -> !any
                         ? CompletableFuture.allOf()
-                        : gateway.buckets()
+                        : metadata.buckets()
                                 .each(bucket -> {
                                     if (bucket.document(ReplicationConfiguration.SINCE) == null) {
                                         return CompletableFuture.allOf();
@@ -142,10 +156,10 @@ public final class ReplicationAgent implements AutoCloseable {
     private CompletableFuture<Void> follow(Bucket listed) {
         Bucket bucket = ReplicationConfiguration.brief(listed);
         ReplicationConfiguration configuration =
-                gateway.replication().sendsToTarget(listed) ? ReplicationConfiguration.of(bucket) : null;
+                metadata.multisite().callbacks().sendsToTarget(listed) ? ReplicationConfiguration.of(bucket) : null;
         CompletableFuture<@Nullable ReplicationTarget> target = configuration == null
                 ? completedFuture(null)
-                : ReplicationTarget.find(gateway.settings(), configuration.target());
+                : ReplicationTarget.find(metadata.settings(), configuration.target());
         return target.thenAccept(stored -> {
             Watch old = watches.get(bucket.id());
             if (old == null
@@ -185,7 +199,7 @@ public final class ReplicationAgent implements AutoCloseable {
             this.bucket = bucket;
             this.configuration = configuration;
             this.target = target;
-            lease = new SenderLease(gateway, bucket, reactor.clock(), name);
+            lease = new SenderLease(storage, ids.clock(), bucket, reactor.clock(), name);
             if (configuration != null && target != null && target.owners().contains(bucket.owner())) {
                 replicator = replicator(configuration, target);
             }
@@ -194,7 +208,14 @@ public final class ReplicationAgent implements AutoCloseable {
         private BucketReplicator replicator(ReplicationConfiguration rules, ReplicationTarget server) {
             S3Transport leased = (to, call) -> unsettled.send(to, call, () -> send(to, call));
             var link = new BucketLink(
-                    gateway, bucket, rules, new TargetBucket(leased, server, rules.bucket(), gateway.clock()), keys);
+                    metadata,
+                    storage,
+                    ids,
+                    background,
+                    bucket,
+                    rules,
+                    new TargetBucket(leased, server, rules.bucket(), ids.clock()),
+                    keys);
             String hash = ReplicationConfiguration.fingerprint(bucket, server);
             return new BucketReplicator(
                     link,
@@ -234,19 +255,17 @@ public final class ReplicationAgent implements AutoCloseable {
             if (!isOpen()) {
                 return;
             }
-            gateway.background()
-                    .start(
-                            "replicate bucket " + bucket.qualifiedName(),
-                            () -> work().exceptionally(BucketRegistry.ifRemoved(false))
-                                    .thenAccept(hadWork -> isBusy = hadWork)
-                                    .whenComplete((x, error) -> polled(error)),
-                            () -> later(
-                                    POLL.multipliedBy(isBusy ? 1 : 1 + watches.size() / POLLS_PER_SECOND), this::poll));
+            background.start(
+                    "replicate bucket " + bucket.qualifiedName(),
+                    () -> work().exceptionally(BucketRegistry.ifRemoved(false))
+                            .thenAccept(hadWork -> isBusy = hadWork)
+                            .whenComplete((x, error) -> polled(error)),
+                    () -> later(POLL.multipliedBy(isBusy ? 1 : 1 + watches.size() / POLLS_PER_SECOND), this::poll));
         }
 
         private void polled(@Nullable Throwable error) {
             wasPolled = true;
-            failedMs = failure.isEmpty() ? gateway.clock().now().toEpochMilli() : failedMs;
+            failedMs = failure.isEmpty() ? ids.clock().now().toEpochMilli() : failedMs;
             failure = error == null ? "" : "cannot use the bucket's index: " + BackgroundTasks.reason(error);
         }
 
@@ -256,16 +275,19 @@ public final class ReplicationAgent implements AutoCloseable {
             return lease.read()
                     .thenCompose(isFree -> !isFree || startNanos - nextCountNanos < 0
                             ? completedFuture(false)
-                            : new ReplicationLog(gateway, bucket).backlog().thenCompose(backlog -> {
-                                long endNanos = reactor.clock().nanoTime();
-                                nextCountNanos = endNanos + Math.max(REST * (endNanos - startNanos), RECOUNT.toNanos());
-                                return isOpen()
-                                        ? lease.renew(
-                                                lease.state().comparison(),
-                                                backlog,
-                                                ReplicationStatus.missingTarget(rules))
-                                        : completedFuture(false);
-                            }));
+                            : new ReplicationLog(metadata, storage.store(), ids, bucket)
+                                    .backlog()
+                                    .thenCompose(backlog -> {
+                                        long endNanos = reactor.clock().nanoTime();
+                                        nextCountNanos =
+                                                endNanos + Math.max(REST * (endNanos - startNanos), RECOUNT.toNanos());
+                                        return isOpen()
+                                                ? lease.renew(
+                                                        lease.state().comparison(),
+                                                        backlog,
+                                                        ReplicationStatus.missingTarget(rules))
+                                                : completedFuture(false);
+                                    }));
         }
 
         private CompletableFuture<Boolean> work() {
@@ -280,7 +302,7 @@ public final class ReplicationAgent implements AutoCloseable {
 
         /** Removes what the replication has stored. The state goes first, so that a later one compares everything. */
         private CompletableFuture<Void> clear() {
-            NamedDocumentStore settings = gateway.settings(bucket);
+            NamedDocumentStore settings = storage.settings(bucket);
             Supplier<CompletableFuture<Boolean>> dropState = () -> ReplicationState.read(settings)
                     .thenCompose(state -> state.equals(ReplicationState.NONE)
                             ? completedFuture(true)
@@ -290,7 +312,7 @@ public final class ReplicationAgent implements AutoCloseable {
                     .thenCompose(x -> isOpen() ? dropState.get() : completedFuture(false))
                     .thenCompose(isDropped -> !isDropped
                             ? CompletableFuture.allOf()
-                            : new ReplicationLog(gateway, bucket)
+                            : new ReplicationLog(metadata, storage.store(), ids, bucket)
                                     .clear(this::isOpen)
                                     .thenCompose(x -> forget())
                                     .thenRun(() -> isCleared = true));
@@ -298,24 +320,24 @@ public final class ReplicationAgent implements AutoCloseable {
 
         /** Removes the last trace of a configuration from the bucket, in the zone that has sent it. */
         private CompletableFuture<?> forget() {
-            return gateway.buckets()
+            return metadata.buckets()
                     .findAgain(bucket)
-                    .thenCompose(found ->
-                            found == null || !isOpen() || !gateway.replication().sendsToTarget(found)
-                                    ? CompletableFuture.allOf()
-                                    : gateway.buckets()
-                                            .update(
-                                                    found,
-                                                    now -> now.hasSameDocuments(
-                                                                            bucket,
-                                                                            ReplicationConfiguration.DOCUMENT,
-                                                                            ReplicationConfiguration.SINCE)
-                                                                    && now.document(ReplicationConfiguration.DOCUMENT)
-                                                                            == null
-                                                            ? now.withDocument(ReplicationConfiguration.SINCE, null)
-                                                                    .withDocument(ReplicationConfiguration.RESYNC, null)
-                                                            : now)
-                                            .thenAccept(x -> {}));
+                    .thenCompose(found -> found == null
+                                    || !isOpen()
+                                    || !metadata.multisite().callbacks().sendsToTarget(found)
+                            ? CompletableFuture.allOf()
+                            : metadata.buckets()
+                                    .update(
+                                            found,
+                                            now -> now.hasSameDocuments(
+                                                                    bucket,
+                                                                    ReplicationConfiguration.DOCUMENT,
+                                                                    ReplicationConfiguration.SINCE)
+                                                            && now.document(ReplicationConfiguration.DOCUMENT) == null
+                                                    ? now.withDocument(ReplicationConfiguration.SINCE, null)
+                                                            .withDocument(ReplicationConfiguration.RESYNC, null)
+                                                    : now)
+                                    .thenAccept(x -> {}));
         }
 
         Optional<ReplicationStatus> status() {

@@ -3,7 +3,7 @@ package io.spirula.rgw.replication.send;
 import io.spirula.common.env.Clock;
 import io.spirula.rgw.replication.ReplicationState;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.ObjectStorage;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -18,7 +18,8 @@ final class SenderLease {
     /** The time for which another gateway must have seen no renewal. */
     private static final Duration TAKEOVER = Duration.ofSeconds(20);
 
-    private final GatewayStorageLayer gateway;
+    private final ObjectStorage storage;
+    private final Clock gatewayClock;
     private final Bucket bucket;
     private final Clock clock;
     private final String name;
@@ -28,8 +29,9 @@ final class SenderLease {
     private boolean wasRenewed;
 
     /** @param name the name of this gateway */
-    SenderLease(GatewayStorageLayer gateway, Bucket bucket, Clock clock, String name) {
-        this.gateway = gateway;
+    SenderLease(ObjectStorage storage, Clock gatewayClock, Bucket bucket, Clock clock, String name) {
+        this.storage = storage;
+        this.gatewayClock = gatewayClock;
         this.bucket = bucket;
         this.clock = clock;
         this.name = name;
@@ -51,7 +53,7 @@ final class SenderLease {
 
     /** Reads the state, and returns whether this gateway may renew the lease. */
     CompletableFuture<Boolean> read() {
-        return ReplicationState.read(gateway.settings(bucket)).thenApply(stored -> {
+        return ReplicationState.read(storage.settings(bucket)).thenApply(stored -> {
             if (!stored.equals(state)) {
                 state = stored;
                 seenSinceNanos = clock.nanoTime();
@@ -60,7 +62,7 @@ final class SenderLease {
             // No two gateways can have the store of a standalone one.
             return stored.holder().isEmpty()
                     || stored.holder().equals(name)
-                    || gateway.hasLocalStore()
+                    || storage.store().isLocal()
                     || clock.nanoTime() - seenSinceNanos >= TAKEOVER.toNanos();
         });
     }
@@ -69,7 +71,7 @@ final class SenderLease {
     CompletableFuture<Boolean> renew(
             ReplicationState.Comparison comparison, ReplicationState.Backlog backlog, String problem) {
         long startNanos = clock.nanoTime();
-        long nowMs = gateway.clock().now().toEpochMilli();
+        long nowMs = gatewayClock.now().toEpochMilli();
         var next = new ReplicationState(
                 name,
                 state.renewal() + 1,
@@ -78,7 +80,7 @@ final class SenderLease {
                 backlog,
                 problem,
                 state.trouble().next(problem, backlog, nowMs));
-        return state.replace(gateway.settings(bucket), next).thenApply(held -> {
+        return state.replace(storage.settings(bucket), next).thenApply(held -> {
             wasRenewed = held;
             if (held) {
                 state = next;

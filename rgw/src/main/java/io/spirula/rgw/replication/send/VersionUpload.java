@@ -15,8 +15,8 @@ import io.spirula.rgw.message.VersionReplacedException;
 import io.spirula.rgw.replication.CopyRecord;
 import io.spirula.rgw.replication.ReplicationRule;
 import io.spirula.rgw.replication.VersionOutline;
-import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.ObjectAttributeNames;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.UploadedPart;
 import io.spirula.rgw.xml.XmlElement;
@@ -103,7 +103,7 @@ final class VersionUpload {
         return abortProbe()
                 .thenCompose(x -> requireEncryption())
                 .thenCompose(x -> link.objects().parts(key, version))
-                .thenCompose(parts -> parts.isEmpty() && version.size() <= GatewayStorageLayer.MAX_PUT_BYTES
+                .thenCompose(parts -> parts.isEmpty() && version.size() <= ObjectStorage.MAX_PUT_BYTES
                         ? put()
                         : putInAcceptedParts(ranges(parts)));
     }

@@ -19,10 +19,11 @@ import io.spirula.rgw.s3.access.RequestedAcl;
 import io.spirula.rgw.s3.tagging.BucketTagging;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketRegistry;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.MultisiteLink;
 import io.spirula.rgw.storage.User;
 import io.spirula.rgw.storage.UserSettingNames;
 import io.spirula.rgw.storage.Versioning;
+import io.spirula.rgw.store.RowUpdateQueues;
 import io.spirula.rgw.xml.RequestXmlSchema;
 import io.spirula.rgw.xml.XmlElement;
 import java.time.Instant;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -42,6 +44,22 @@ public final class CreateBucket implements S3Operation {
 
     /** Matches invalid bucket names: those with "..", ".-" or "-.", and those that look like an IP address. */
     private static final Pattern REFUSED = Pattern.compile("\\.\\.|\\.-|-\\.|^([0-9]{1,3}\\.){3}[0-9]{1,3}$");
+
+    private final BucketRegistry buckets;
+    private final MultisiteLink multisite;
+    private final RowUpdateQueues queues;
+    private final Supplier<CompletableFuture<DefaultOwnership>> defaultOwnership;
+
+    public CreateBucket(
+            BucketRegistry buckets,
+            MultisiteLink multisite,
+            RowUpdateQueues queues,
+            Supplier<CompletableFuture<DefaultOwnership>> defaultOwnership) {
+        this.buckets = buckets;
+        this.multisite = multisite;
+        this.queues = queues;
+        this.defaultOwnership = defaultOwnership;
+    }
 
     @Override
     public CompletableFuture<Response> run(RequestContext call) {
@@ -71,7 +89,7 @@ public final class CreateBucket implements S3Operation {
         });
     }
 
-    private static CompletableFuture<Response> run(RequestContext call, User user) {
+    private CompletableFuture<Response> run(RequestContext call, User user) {
         return call.document().thenCompose(body -> {
             XmlElement configuration =
                     body.isEmpty() ? null : RequestXmlSchema.parse(body, "CreateBucketConfiguration");
@@ -84,8 +102,9 @@ public final class CreateBucket implements S3Operation {
                         .storedIn(draft(call, acl))
                         .withDocument(BucketTagging.DOCUMENT.name(), tags);
                 checkSettings(call, draft);
-                Bucket located = call.gateway().replication().locate(draft, region.replaceFirst(":.*", ""));
-                return DefaultOwnership.ofNewBuckets(call.gateway())
+                Bucket located = multisite.callbacks().locate(draft, region.replaceFirst(":.*", ""));
+                return defaultOwnership
+                        .get()
                         .thenApply(ownership -> ownership.storedIn(located))
                         .thenCompose(
                                 complete -> call.confirmRights().thenCompose(unused -> create(call, user, complete)));
@@ -144,18 +163,16 @@ public final class CreateBucket implements S3Operation {
                 ownership == null ? Map.of() : Map.of(Authorizer.OWNERSHIP_CONTROLS, ownership));
     }
 
-    private static CompletableFuture<Response> create(RequestContext call, User user, Bucket draft) {
+    private CompletableFuture<Response> create(RequestContext call, User user, Bucket draft) {
         if (call.found() != null) {
-            return CompletableFuture.completedFuture(existing(call.gateway(), call.found(), draft));
+            return CompletableFuture.completedFuture(existing(call.found(), draft));
         }
         // Serialized per owner, so that concurrent requests cannot exceed the bucket limit.
-        return call.gateway()
-                .queues("new buckets")
-                .add(Bytes.of(user.id()), () -> checkLimit(call, user).thenCompose(x -> create(call.gateway(), draft)));
+        return queues.ofTable("new buckets")
+                .add(Bytes.of(user.id()), () -> checkLimit(call, user).thenCompose(x -> create(draft)));
     }
 
-    private static CompletableFuture<Response> create(GatewayStorageLayer gateway, Bucket draft) {
-        BucketRegistry buckets = gateway.buckets();
+    private CompletableFuture<Response> create(Bucket draft) {
         return buckets.create(draft)
                 .thenCompose(created -> created != null
                         ? CompletableFuture.completedFuture(located(draft.name()))
@@ -163,15 +180,15 @@ public final class CreateBucket implements S3Operation {
                         // again.
                         : buckets.find(draft.tenant(), draft.name())
                                 .thenCompose(other -> other == null
-                                        ? create(gateway, draft)
-                                        : CompletableFuture.completedFuture(existing(gateway, other, draft))));
+                                        ? create(draft)
+                                        : CompletableFuture.completedFuture(existing(other, draft))));
     }
 
     /**
      * Returns status 200 if an existing bucket has the requested owner and settings. Fails with BucketAlreadyExists or
      * BucketAlreadyOwnedByYou otherwise.
      */
-    private static Response existing(GatewayStorageLayer gateway, Bucket bucket, Bucket draft) {
+    private Response existing(Bucket bucket, Bucket draft) {
         if (AccessRules.of(draft) == AccessRules.MINIO && bucket.owner().equals(draft.owner())) {
             throw S3Error.BUCKET_ALREADY_OWNED_BY_YOU.ofBucket(bucket.name());
         }
@@ -185,7 +202,7 @@ public final class CreateBucket implements S3Operation {
                                 .getOrDefault(
                                         Authorizer.OWNERSHIP_CONTROLS,
                                         DefaultOwnership.of(bucket).ownership().toString()))
-                || !gateway.location(bucket).equals(gateway.location(draft))) {
+                || !multisite.location(bucket).equals(multisite.location(draft))) {
             throw S3Error.BUCKET_ALREADY_OWNED_BY_YOU.ofBucket(bucket.name());
         }
         return located(bucket.name());

@@ -8,11 +8,17 @@ import java.util.concurrent.CompletableFuture;
 
 /** Deletes an empty bucket. */
 public final class DeleteBucket implements S3Operation {
+    private final BucketLogging logging;
+
+    public DeleteBucket(BucketLogging logging) {
+        this.logging = logging;
+    }
+
     @Override
     public CompletableFuture<Response> run(RequestContext call) {
         return call.confirmRights()
                 .thenCompose(x -> call.buckets().remove(call.bucket()))
-                .thenCompose(x -> BucketLogging.finish(call))
+                .thenCompose(x -> logging.finish(call))
                 .thenApply(x -> Response.of(204));
     }
 }

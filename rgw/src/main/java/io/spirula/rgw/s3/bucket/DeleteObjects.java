@@ -5,6 +5,7 @@ import io.spirula.common.env.Futures;
 import io.spirula.common.http.message.Headers;
 import io.spirula.common.http.message.Response;
 import io.spirula.common.stream.AsyncLoop;
+import io.spirula.rgw.message.AccessDeniedLog;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.RequestContext;
@@ -13,10 +14,10 @@ import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.s3.logging.AccessLog;
-import io.spirula.rgw.s3.logging.LogObjectWriter;
 import io.spirula.rgw.s3.object.DeleteObject;
 import io.spirula.rgw.storage.BucketObjects.DeleteResult;
 import io.spirula.rgw.storage.ObjectVersion;
+import io.spirula.rgw.stream.BackgroundTasks;
 import io.spirula.rgw.xml.ErrorDocument;
 import io.spirula.rgw.xml.XmlElement;
 import io.spirula.rgw.xml.XmlWriter;
@@ -48,6 +49,16 @@ public final class DeleteObjects implements S3Operation {
         }
     }
 
+    private final BackgroundTasks background;
+    private final AccessDeniedLog denials;
+    private final AccessLog log;
+
+    public DeleteObjects(AccessLog log, BackgroundTasks background, AccessDeniedLog denials) {
+        this.log = log;
+        this.background = background;
+        this.denials = denials;
+    }
+
     @Override
     public CompletableFuture<Response> run(RequestContext call) {
         call.require(new Right.OnAnyKey(Action.DELETE_OBJECT));
@@ -77,25 +88,25 @@ public final class DeleteObjects implements S3Operation {
         });
     }
 
-    private static CompletableFuture<ObjectDeletion> attempt(RequestContext call, ObjectDeletion item) {
+    private CompletableFuture<ObjectDeletion> attempt(RequestContext call, ObjectDeletion item) {
         String task = "delete objects of bucket " + call.bucket().name();
         return delete(call, item).handle((deleted, error) -> {
             item.deleted = deleted;
             if (error != null && Futures.cause(error) instanceof S3Exception refusal) {
                 item.error = refusal.error();
                 if (item.error == S3Error.ACCESS_DENIED) {
-                    call.gateway().denials().add(call.sender().user(), call.request(), "delete " + item.key);
+                    denials.add(call.sender().user(), call.request(), "delete " + item.key);
                 }
             } else if (error != null) {
-                call.gateway().background().failed(task, error);
+                background.failed(task, error);
             } else {
-                call.gateway().background().succeeded(task);
+                background.succeeded(task);
             }
             return item;
         });
     }
 
-    private static CompletableFuture<DeleteResult> delete(RequestContext call, ObjectDeletion item) {
+    private CompletableFuture<DeleteResult> delete(RequestContext call, ObjectDeletion item) {
         XmlElement object = item.object;
         try {
             S3Error.USER_KEY_MUST_BE_SPECIFIED.throwIf(item.key.isEmpty());
@@ -103,7 +114,7 @@ public final class DeleteObjects implements S3Operation {
             RequestContext single = call.at(Bytes.of(item.key), version == null || version.isEmpty() ? null : version);
             single.require(new Right.OnTarget(Action.DELETE_OBJECT));
             DeleteObject.Conditions conditions = DeleteObject.Conditions.of(object);
-            return new AccessLog(new LogObjectWriter(call.gateway(), call.access()))
+            return log.withoutRolling()
                     .recordChange(
                             single,
                             "REST.POST.DELETE_MULTI_OBJECT",

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 public final class GetBucketLocation implements S3Operation {
     @Override
     public CompletableFuture<Response> run(RequestContext call) {
-        String region = call.gateway().location(call.bucket()).region();
+        String region = call.location(call.bucket()).region();
         return XmlResponses.answer("LocationConstraint", xml -> xml.raw(region.equals("us-east-1") ? "" : region));
     }
 }

@@ -6,6 +6,7 @@ import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.storage.Quota;
+import io.spirula.rgw.storage.QuotaEnforcer;
 import io.spirula.rgw.storage.StorageUsage;
 import io.spirula.rgw.storage.User;
 import io.spirula.rgw.xml.XmlWriter;
@@ -14,6 +15,12 @@ import java.util.concurrent.CompletableFuture;
 
 /** Implements Ceph's extension {@code GET /?usage}: the storage usage of the caller's buckets, with the quotas. */
 public final class GetUsageOperation implements S3Operation {
+    private final QuotaEnforcer quotas;
+
+    public GetUsageOperation(QuotaEnforcer quotas) {
+        this.quotas = quotas;
+    }
+
     @Override
     public CompletableFuture<Response> run(RequestContext call) {
         call.require(Right.Only.SIGNED);
@@ -31,8 +38,8 @@ public final class GetUsageOperation implements S3Operation {
                                     .end("Entry");
                         }));
         return counted.thenApply(x -> {
-            Quota ofUser = call.gateway().quotas().ofUser(user);
-            Quota ofBuckets = call.gateway().quotas().ofBucket(null, user);
+            Quota ofUser = quotas.ofUser(user);
+            Quota ofBuckets = quotas.ofBucket(null, user);
             XmlWriter xml = new XmlWriter().start("Usage").start("Entries").end("Entries");
             xml.start("Summary")
                     .text("QuotaMaxBytes", ofUser.maxSize())

@@ -9,13 +9,18 @@ import java.util.concurrent.CompletableFuture;
 
 /** Tells whether a bucket exists, with the number and size of its objects as Ceph's gateway does. */
 public final class HeadBucket implements S3Operation {
+    private final QuotaEnforcer quotas;
+
+    public HeadBucket(QuotaEnforcer quotas) {
+        this.quotas = quotas;
+    }
+
     @Override
     public CompletableFuture<Response> run(RequestContext call) {
-        QuotaEnforcer quotas = call.gateway().quotas();
         return call.users()
                 .find(call.bucket().owner())
                 .thenCompose(owner -> call.buckets().recentUsage(call.bucket()).thenApply(usage -> {
-                    String region = call.gateway().location(call.bucket()).region();
+                    String region = call.location(call.bucket()).region();
                     Quota ofUser = quotas.ofUser(owner);
                     Quota ofBucket = quotas.ofBucket(call.bucket(), owner);
                     return Response.of(200)

@@ -32,6 +32,12 @@ public final class ListBuckets implements S3Operation {
     /** The number of buckets loaded at a time. The configuration of one bucket can take megabytes. */
     private static final int BATCH = 8;
 
+    private final boolean hasLocalStore;
+
+    public ListBuckets(boolean hasLocalStore) {
+        this.hasLocalStore = hasLocalStore;
+    }
+
     @Override
     public CompletableFuture<Response> run(RequestContext call) {
         User user = call.user();
@@ -52,13 +58,11 @@ public final class ListBuckets implements S3Operation {
         });
     }
 
-    private static boolean seesOpenedBuckets(RequestContext call) {
+    private boolean seesOpenedBuckets(RequestContext call) {
         Caller caller = call.caller();
         return caller.identity().account() == null
                 && !caller.requester().policies().isEmpty()
-                && (caller.ownUser() == null
-                        ? caller.isSessionWithoutRole()
-                        : call.gateway().hasLocalStore());
+                && (caller.ownUser() == null ? caller.isSessionWithoutRole() : hasLocalStore);
     }
 
     private static boolean isVisible(RequestContext call, Bucket bucket) {
@@ -144,8 +148,7 @@ public final class ListBuckets implements S3Operation {
 
         private void write(Bucket bucket) {
             String region = call.query().get("bucket-region", "");
-            if (region.isEmpty()
-                    || region.equals(call.gateway().location(bucket).region())) {
+            if (region.isEmpty() || region.equals(call.location(bucket).region())) {
                 xml.start("Bucket").text("Name", bucket.name()).text("CreationDate", bucket.created());
                 xml.optional("BucketRegion", region).end("Bucket");
             }

@@ -6,7 +6,7 @@ import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.BucketXmlConfiguration;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.EncryptionKeys;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -38,21 +38,21 @@ public record BucketEncryption(@Nullable String masterKey) {
     }
 
     /** Answers PutBucketEncryption. */
-    public static CompletableFuture<Response> put(RequestContext call) {
+    public static CompletableFuture<Response> put(EncryptionKeys keys, RequestContext call) {
         return call.xml(DOCUMENT.root()).thenCompose(document -> {
-            requireUsable(call.gateway(), document);
+            requireUsable(keys, document);
             return DOCUMENT.store(call, document);
         });
     }
 
     /** Fails if a default of aws:kms lacks a key, unless the gateway has a default key. */
-    public static void requireUsable(GatewayStorageLayer gateway, XmlElement document) {
+    public static void requireUsable(EncryptionKeys keys, XmlElement document) {
         XmlElement rule = document.path("Rule").path("ApplyServerSideEncryptionByDefault");
         if (!ServerSideEncryption.KMS.equals(rule.value("SSEAlgorithm")) || rule.value("KMSMasterKeyID") != null) {
             return;
         }
         S3Error.MALFORMED_XML.throwIf(
-                gateway.encryption().defaultKey() == null, "The gateway has no default key for aws:kms.");
+                keys.settings().defaultKey() == null, "The gateway has no default key for aws:kms.");
     }
 
     static boolean hasBucketKey(Bucket bucket) {

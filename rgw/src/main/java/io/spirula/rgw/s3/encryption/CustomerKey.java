@@ -7,6 +7,7 @@ import io.spirula.rgw.checksum.DeclaredChecksum;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.storage.EncryptionKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +28,7 @@ record CustomerKey(DataKey key, String md5) {
      *
      * @param prefix the prefix of the header names
      */
-    static @Nullable CustomerKey of(RequestContext call, String prefix) {
+    static @Nullable CustomerKey of(EncryptionKeys keys, RequestContext call, String prefix) {
         Headers headers = call.headers();
         String algorithm = headers.get(prefix + "algorithm");
         String key = headers.get(prefix + "key");
@@ -35,7 +36,7 @@ record CustomerKey(DataKey key, String md5) {
         if (algorithm == null && key == null && md5 == null) {
             return null;
         }
-        if (call.gateway().encryption().requireTls() && !call.request().secure()) {
+        if (keys.settings().requireTls() && !call.request().secure()) {
             throw S3Error.INVALID_REQUEST.exception(
                     "Requests specifying Server Side Encryption with Customer provided keys must be made over a secure"
                             + " connection.");

@@ -23,7 +23,7 @@ import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.EncryptionKeys;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -94,14 +94,14 @@ record KmsEncryption(String id, @Nullable KmsKeyName master, boolean isShared, S
     }
 
     /** Returns an encryption with a new data key. */
-    CompletableFuture<ServerSideEncryption> encrypt(GatewayStorageLayer gateway) {
+    CompletableFuture<ServerSideEncryption> encrypt(EncryptionKeys keys) {
 
         if (master == null) {
             return completedFuture(
-                    wrap(gateway.newDataKey(), gateway.encryption().keys().find(id), null));
+                    wrap(keys.newDataKey(), keys.settings().keys().find(id), null));
         }
-        return answer(gateway, kms(gateway).current(master, gateway.clock()))
-                .thenApply(intermediate -> wrap(gateway.newDataKey(), intermediate.key(), intermediate.ciphertext()));
+        return answer(keys, kms(keys).current(master, keys.clock()))
+                .thenApply(intermediate -> wrap(keys.newDataKey(), intermediate.key(), intermediate.ciphertext()));
     }
 
     private ServerSideEncryption wrap(DataKey key, DataKey parent, @Nullable String ciphertext) {
@@ -125,13 +125,10 @@ record KmsEncryption(String id, @Nullable KmsKeyName master, boolean isShared, S
     }
 
     /** Returns the data key of the stored version. */
-    CompletableFuture<@Nullable DataKey> decrypt(GatewayStorageLayer gateway, Map<String, String> attributes) {
+    CompletableFuture<@Nullable DataKey> decrypt(EncryptionKeys keys, Map<String, String> attributes) {
         CompletableFuture<DataKey> parent = master == null
-                ? completedFuture(id).thenApply(gateway.encryption().keys()::find)
-                : answer(
-                                gateway,
-                                kms(gateway)
-                                        .stored(master, attributes.getOrDefault(KMS_CIPHERTEXT, ""), gateway.clock()))
+                ? completedFuture(id).thenApply(keys.settings().keys()::find)
+                : answer(keys, kms(keys).stored(master, attributes.getOrDefault(KMS_CIPHERTEXT, ""), keys.clock()))
                         .thenApply(KmsKeyCache.IntermediateKey::key);
         return parent.thenApply(key -> S3Error.INVALID_ARGUMENT.throwIfNull(
                 bound(key).unwrap(ServerSideEncryption.wrappedKey(attributes)), "The key %s has changed.", id));
@@ -147,14 +144,14 @@ record KmsEncryption(String id, @Nullable KmsKeyName master, boolean isShared, S
         return master == null && context.isEmpty();
     }
 
-    private static KmsKeyCache kms(GatewayStorageLayer gateway) {
+    private static KmsKeyCache kms(EncryptionKeys keys) {
         return S3Error.SERVICE_UNAVAILABLE.throwIfNull(
-                gateway.encryption().kms(), "The object's key is in a KMS that this gateway does not know.");
+                keys.settings().kms(), "The object's key is in a KMS that this gateway does not know.");
     }
 
     /** Continues on the reactor, with errors that tell the client nothing about the KMS's address or paths. */
-    private <T> CompletableFuture<T> answer(GatewayStorageLayer gateway, CompletableFuture<T> call) {
-        return gateway.resume(call)
+    private <T> CompletableFuture<T> answer(EncryptionKeys keys, CompletableFuture<T> call) {
+        return keys.resume(call)
                 .exceptionallyCompose(error -> CompletableFuture.failedFuture(
                         Futures.cause(error) instanceof KmsException failure
                                 ? forClient(failure).because(() -> String.valueOf(failure.getMessage()))

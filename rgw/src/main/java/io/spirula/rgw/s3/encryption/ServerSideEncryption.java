@@ -10,7 +10,7 @@ import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.RequestTarget;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.EncryptionKeys;
 import io.spirula.rgw.storage.MultipartUpload;
 import io.spirula.rgw.storage.ObjectAttributeNames;
 import io.spirula.rgw.storage.ObjectVersion;
@@ -43,10 +43,10 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
     }
 
     /** Returns the encryption that the headers of an upload ask for, or the default of its bucket. */
-    public static CompletableFuture<ServerSideEncryption> ofUpload(RequestContext call) {
+    public static CompletableFuture<ServerSideEncryption> ofUpload(EncryptionKeys keys, RequestContext call) {
         String algorithm = call.headers().get(HEADER);
         String masterKey = call.headers().get(MASTER_KEY);
-        CustomerKey customer = CustomerKey.of(call, CustomerKey.HEADERS);
+        CustomerKey customer = CustomerKey.of(keys, call, CustomerKey.HEADERS);
         String context = call.headers().get(EncryptionContext.HEADER, "");
         S3Error.INVALID_ARGUMENT.throwUnless(
                 algorithm == null || algorithm.equals(AES256) || algorithm.equals(KMS),
@@ -58,40 +58,39 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
                 "A customer's key excludes the header " + HEADER + " and an encryption context.");
         if (customer != null) {
             BucketEncryption.requireCustomerKeysAllowed(call.bucket());
-            DataKey key = call.gateway().newDataKey();
+            DataKey key = keys.newDataKey();
             return CompletableFuture.completedFuture(
                     encrypted(key, CUSTOMER, customer.md5(), customer.key().wrap(key)));
         }
-        BucketEncryption wanted = algorithm == null
-                ? defaultOf(call.gateway(), call.bucket())
-                : BucketEncryption.named(algorithm, masterKey);
+        BucketEncryption wanted =
+                algorithm == null ? defaultOf(keys, call.bucket()) : BucketEncryption.named(algorithm, masterKey);
         if (wanted == null || wanted.masterKey() == null) {
             S3Error.INVALID_ARGUMENT.throwUnless(context.isEmpty(), "An encryption context needs aws:kms.");
-            return wanted == null ? none() : ofSseS3(call.gateway());
+            return wanted == null ? none() : ofSseS3(keys);
         }
         boolean hasBucketKey = call.headers().has(BUCKET_KEY)
                 ? Boolean.parseBoolean(call.headers().get(BUCKET_KEY))
                 : BucketEncryption.hasBucketKey(call.bucket());
-        KmsEncryption kms = KmsEncryption.ofNew(call.gateway().encryption(), wanted.masterKey(), context, hasBucketKey);
+        KmsEncryption kms = KmsEncryption.ofNew(keys.settings(), wanted.masterKey(), context, hasBucketKey);
         kms.require(call, Action.KMS_GENERATE_DATA_KEY, call.target());
-        return kms.encrypt(call.gateway());
+        return kms.encrypt(keys);
     }
 
     /** Returns the default encryption for a version that the gateway itself writes to a bucket. */
-    public static CompletableFuture<ServerSideEncryption> ofBucket(GatewayStorageLayer gateway, Bucket bucket) {
-        BucketEncryption wanted = defaultOf(gateway, bucket);
+    public static CompletableFuture<ServerSideEncryption> ofBucket(EncryptionKeys keys, Bucket bucket) {
+        BucketEncryption wanted = defaultOf(keys, bucket);
         if (wanted == null || wanted.masterKey() == null) {
-            return wanted == null ? none() : ofSseS3(gateway);
+            return wanted == null ? none() : ofSseS3(keys);
         }
-        KmsEncryption kms = KmsEncryption.ofNew(
-                gateway.encryption(), wanted.masterKey(), "", BucketEncryption.hasBucketKey(bucket));
+        KmsEncryption kms =
+                KmsEncryption.ofNew(keys.settings(), wanted.masterKey(), "", BucketEncryption.hasBucketKey(bucket));
         kms.requireUsableFor(bucket);
-        return kms.encrypt(gateway);
+        return kms.encrypt(keys);
     }
 
-    private static @Nullable BucketEncryption defaultOf(GatewayStorageLayer gateway, Bucket bucket) {
+    private static @Nullable BucketEncryption defaultOf(EncryptionKeys keys, Bucket bucket) {
         BucketEncryption own = BucketEncryption.of(bucket);
-        String all = gateway.encryption().encryptAll();
+        String all = keys.settings().encryptAll();
         return own != null || all == null ? own : BucketEncryption.named(all, null);
     }
 
@@ -100,9 +99,9 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
     }
 
     /** Returns SSE-S3 with a new data key. */
-    public static CompletableFuture<ServerSideEncryption> ofSseS3(GatewayStorageLayer gateway) {
-        DataKey key = gateway.newDataKey();
-        return gateway.keyRing().wrap(key).thenApply(wrapped -> encrypted(key, AES256, "", wrapped));
+    public static CompletableFuture<ServerSideEncryption> ofSseS3(EncryptionKeys keys) {
+        DataKey key = keys.newDataKey();
+        return keys.keyRing().wrap(key).thenApply(wrapped -> encrypted(key, AES256, "", wrapped));
     }
 
     /** Returns whether this is SSE-KMS. */
@@ -141,12 +140,12 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
      * checksums.
      */
     public static CompletableFuture<@Nullable DataKey> ofRead(
-            RequestContext call, ObjectVersion version, Reading reading) {
+            EncryptionKeys keys, RequestContext call, ObjectVersion version, Reading reading) {
         if (call.headers().has(HEADER) || call.headers().has(MASTER_KEY)) {
             throw S3Error.INVALID_ARGUMENT.exception("The header " + HEADER + " is for uploads only.");
         }
         if (reading == Reading.DATA || version.attribute(ObjectAttributeNames.KMS_CIPHERTEXT) == null) {
-            return find(call, call.target(), version.attributes(), CustomerKey.HEADERS);
+            return find(keys, call, call.target(), version.attributes(), CustomerKey.HEADERS);
         }
         if (reading == Reading.CHECKSUMS) {
             KmsEncryption.ofStored(version.attributes()).require(call, Action.KMS_DECRYPT, call.target());
@@ -159,25 +158,27 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
      * Fails with AccessDenied for a master key that the bucket's owner could not use.
      */
     public static CompletableFuture<@Nullable DataKey> ofStored(
-            GatewayStorageLayer gateway, Bucket bucket, ObjectVersion version) {
+            EncryptionKeys keys, Bucket bucket, ObjectVersion version) {
         Map<String, String> attributes = version.attributes();
         String kind = attributes.get(ObjectAttributeNames.ENCRYPTION);
         if (kind == null) {
             return CompletableFuture.completedFuture(null);
         }
         if (!kind.equals(KMS)) {
-            return gateway.keyRing().unwrap(wrappedKey(attributes)).thenApply(key -> key);
+            return keys.keyRing().unwrap(wrappedKey(attributes)).thenApply(key -> key);
         }
         KmsEncryption encryption = KmsEncryption.ofStored(attributes);
         return FutureFailures.attempt(() -> {
             encryption.requireUsableFor(bucket);
-            return encryption.decrypt(gateway, attributes);
+            return encryption.decrypt(keys, attributes);
         });
     }
 
     /** Returns the data key of a copy's source version, or null if it is not encrypted. */
-    public static CompletableFuture<@Nullable DataKey> ofSource(RequestContext call, ObjectVersion version) {
+    public static CompletableFuture<@Nullable DataKey> ofSource(
+            EncryptionKeys keys, RequestContext call, ObjectVersion version) {
         return find(
+                keys,
                 call,
                 RequestTarget.ofCopySource(call.tenant(), call.headers()),
                 version.attributes(),
@@ -185,26 +186,27 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
     }
 
     /** Returns the data key for the parts of a multipart upload, or null if they are not encrypted. */
-    public static CompletableFuture<@Nullable DataKey> ofParts(RequestContext call, MultipartUpload upload) {
+    public static CompletableFuture<@Nullable DataKey> ofParts(
+            EncryptionKeys keys, RequestContext call, MultipartUpload upload) {
         if (CUSTOMER.equals(upload.attributes().get(ObjectAttributeNames.ENCRYPTION))) {
             BucketEncryption.requireCustomerKeysAllowed(call.bucket());
-        } else if (CustomerKey.of(call, CustomerKey.HEADERS) != null) {
+        } else if (CustomerKey.of(keys, call, CustomerKey.HEADERS) != null) {
             throw S3Error.INVALID_REQUEST.exception("The upload was created without a customer's key.");
         }
         String kind = upload.attributes().get(ObjectAttributeNames.ENCRYPTION);
         S3Error.INVALID_REQUEST.throwIf(
-                kind == null && call.gateway().encryption().encryptAll() != null,
+                kind == null && keys.settings().encryptAll() != null,
                 "The upload was created without encryption, which this gateway requires. Start it again.");
         if (KMS.equals(kind)) {
             KmsEncryption.ofStored(upload.attributes()).require(call, Action.KMS_GENERATE_DATA_KEY, call.target());
         }
-        return find(call, call.target(), upload.attributes(), CustomerKey.HEADERS);
+        return find(keys, call, call.target(), upload.attributes(), CustomerKey.HEADERS);
     }
 
     /** Fails if an upload is encrypted with a customer's key, and the request does not have that key. */
-    public static void checkCustomerKey(RequestContext call, MultipartUpload upload) {
+    public static void checkCustomerKey(EncryptionKeys keys, RequestContext call, MultipartUpload upload) {
         if (CUSTOMER.equals(upload.attributes().get(ObjectAttributeNames.ENCRYPTION))) {
-            unwrap(call, CustomerKey.HEADERS, wrappedKey(upload.attributes()));
+            unwrap(keys, call, CustomerKey.HEADERS, wrappedKey(upload.attributes()));
         }
     }
 
@@ -212,8 +214,8 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
         return Bytes.ofHex(attributes.getOrDefault(ObjectAttributeNames.ENCRYPTION_KEY, ""));
     }
 
-    private static DataKey unwrap(RequestContext call, String customerHeaders, Bytes wrapped) {
-        CustomerKey customer = CustomerKey.of(call, customerHeaders);
+    private static DataKey unwrap(EncryptionKeys keys, RequestContext call, String customerHeaders, Bytes wrapped) {
+        CustomerKey customer = CustomerKey.of(keys, call, customerHeaders);
         DataKey key = customer == null ? null : customer.key().unwrap(wrapped);
         if (key == null) {
             throw S3Error.INVALID_REQUEST.exception(
@@ -226,20 +228,24 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
     }
 
     private static CompletableFuture<@Nullable DataKey> find(
-            RequestContext call, RequestTarget object, Map<String, String> attributes, String customerHeaders) {
+            EncryptionKeys keys,
+            RequestContext call,
+            RequestTarget object,
+            Map<String, String> attributes,
+            String customerHeaders) {
         String kind = attributes.get(ObjectAttributeNames.ENCRYPTION);
         if (kind == null) {
             return CompletableFuture.completedFuture(null);
         }
         Bytes wrapped = wrappedKey(attributes);
         return switch (kind) {
-            case CUSTOMER -> CompletableFuture.completedFuture(unwrap(call, customerHeaders, wrapped));
+            case CUSTOMER -> CompletableFuture.completedFuture(unwrap(keys, call, customerHeaders, wrapped));
             case KMS -> {
                 KmsEncryption kms = KmsEncryption.ofStored(attributes);
                 kms.require(call, Action.KMS_DECRYPT, object);
-                yield kms.decrypt(call.gateway(), attributes);
+                yield kms.decrypt(keys, attributes);
             }
-            default -> call.gateway().keyRing().unwrap(wrapped).thenApply(key -> key);
+            default -> keys.keyRing().unwrap(wrapped).thenApply(key -> key);
         };
     }
 

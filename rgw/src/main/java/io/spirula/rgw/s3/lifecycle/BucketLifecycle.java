@@ -9,7 +9,7 @@ import io.spirula.rgw.operation.BucketXmlConfiguration;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.s3.object.StorageClasses;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,12 +45,12 @@ public final class BucketLifecycle {
                 String id = child.value("ID");
                 children.add(
                         child.name().equals("Rule") && (id == null || id.isEmpty())
-                                ? child.with("ID", call.gateway().uniqueName())
+                                ? child.with("ID", call.ids().unique())
                                 : child);
             }
             XmlElement named = new XmlElement(document.name(), children);
             String minimum = call.headers().get(TransitionMinimumSize.HEADER);
-            checkStorageClasses(call.gateway(), LifecycleConfiguration.of(named, TransitionMinimumSize.of(minimum)));
+            checkStorageClasses(call.placement(), LifecycleConfiguration.of(named, TransitionMinimumSize.of(minimum)));
             String rules = DOCUMENT.text(named);
             return call.updateBucket(200, bucket -> withRules(bucket, rules, minimum))
                     .thenApply(response -> response.withOptional(TransitionMinimumSize.HEADER, minimum));
@@ -58,10 +58,9 @@ public final class BucketLifecycle {
     }
 
     /** Fails with InvalidStorageClass if a transition names a class that does not exist. */
-    public static void checkStorageClasses(GatewayStorageLayer gateway, LifecycleConfiguration rules) {
+    public static void checkStorageClasses(StorageClassPlacement placement, LifecycleConfiguration rules) {
         rules.storageClasses()
-                .forEach(name ->
-                        S3Error.INVALID_STORAGE_CLASS.throwUnless(StorageClasses.exists(gateway.placement(), name)));
+                .forEach(name -> S3Error.INVALID_STORAGE_CLASS.throwUnless(StorageClasses.exists(placement, name)));
     }
 
     public static CompletableFuture<Response> delete(RequestContext call) {

@@ -43,7 +43,7 @@ public final class ObjectLock {
         }
         S3Error.INVALID_ARGUMENT.throwIf(mode == null && hasEnd, "A retention needs " + Retention.MODE + ".");
         Map<String, String> attributes = new TreeMap<>();
-        Clock clock = call.gateway().clock();
+        Clock clock = call.clock();
         Retention retention = mode == null ? null : Retention.of(mode(mode), headers, null, clock);
         if (retention != null) {
             attributes.putAll(retention.attributes());
@@ -61,7 +61,7 @@ public final class ObjectLock {
 
     /** Returns the attributes of the bucket's default retention, which begins now. */
     public static Map<String, String> defaults(RequestContext call) {
-        return defaults(call.bucket(), call.gateway().clock().latestNow());
+        return defaults(call.bucket(), call.clock().latestNow());
     }
 
     /** Returns the attributes of a bucket's default retention for a version that no request creates. */
@@ -77,7 +77,7 @@ public final class ObjectLock {
             response.with(Retention.MODE, retention.mode().name())
                     .with(
                             Retention.UNTIL,
-                            XmlWriter.time(retention.end(call.gateway().clock().now())))
+                            XmlWriter.time(retention.end(call.clock().now())))
                     .withOptional(Retention.EVENT_HOLD, retention.holdStatus());
             EventHoldDuration.set(response.headers(), retention.hold());
         }

@@ -25,9 +25,7 @@ public final class ObjectRetention {
         Retention retention = S3Error.NO_SUCH_OBJECT_LOCK_CONFIGURATION.throwIfNull(Retention.of(call.object()));
         return XmlResponses.answer("Retention", xml -> {
             xml.text("Mode", retention.mode().name())
-                    .text(
-                            "RetainUntilDate",
-                            retention.end(call.gateway().clock().now()));
+                    .text("RetainUntilDate", retention.end(call.clock().now()));
             xml.optional("EventHold", retention.holdStatus());
             if (retention.hold() != null) {
                 retention.hold().write(xml);
@@ -54,7 +52,7 @@ public final class ObjectRetention {
     private static CompletableFuture<Response> put(RequestContext call) {
         ObjectLock.requireLocks(call);
         boolean bypass = ObjectLock.bypass(call);
-        Clock clock = call.gateway().clock();
+        Clock clock = call.clock();
         String mode = call.headers().get(Retention.MODE);
         return call.update(version -> {
                     Retention before = Retention.of(version);

@@ -79,7 +79,7 @@ public record AccessLog(LogObjectWriter objects) {
             return request.get();
         }
         String operation = operation(call, subresource);
-        long start = call.gateway().clock().nanoTime();
+        long start = call.clock().nanoTime();
         if (!log.journal()) {
             CompletableFuture<Response> result = request.get();
             return result.handle((response, error) -> line(call, source, action, operation, response, error, start))
@@ -87,6 +87,11 @@ public record AccessLog(LogObjectWriter objects) {
                     .thenCompose(x -> result);
         }
         return CHANGES.contains(operation) ? recordChange(call, operation, request, Response::headers) : request.get();
+    }
+
+    /** Returns a log for one record, which does not flush earlier records even if the roll time has passed. */
+    public AccessLog withoutRolling() {
+        return new AccessLog(objects.withoutHistory());
     }
 
     /**
@@ -110,7 +115,7 @@ public record AccessLog(LogObjectWriter objects) {
             if (target == null) {
                 return request.get();
             }
-            ObjectChangeLog records = call.gateway().changeLog(target); // The target's documents may be large.
+            ObjectChangeLog records = objects.pendingRecords(target); // The target's documents may be large.
             return request.get().thenCompose(result -> {
                 String record = journal(call, source, operation, headers.apply(result));
                 return tolerating(optional, call, objects.add(source, records, log, record))
@@ -123,13 +128,13 @@ public record AccessLog(LogObjectWriter objects) {
      * Handles the failure of a step that stores an access log record. If the record is {@code optional}, reports the
      * failure as a background failure and returns null. Otherwise passes the failure on.
      */
-    private static <T> CompletableFuture<@Nullable T> tolerating(
+    private <T> CompletableFuture<@Nullable T> tolerating(
             boolean optional, RequestContext call, CompletableFuture<@Nullable T> step) {
         if (!optional) {
             return step;
         }
         return step.exceptionally(error -> {
-            call.gateway().background().failed(LogObjectWriter.recording(call.bucket()), error);
+            objects.recordingFailed(call.bucket(), error);
             return null;
         });
     }
@@ -153,7 +158,7 @@ public record AccessLog(LogObjectWriter objects) {
                         " ",
                         source.owner(),
                         source.name(),
-                        TIME.format(call.gateway().clock().now()),
+                        TIME.format(call.clock().now()),
                         operation,
                         word(call.key().utf8()),
                         size(call),
@@ -175,7 +180,7 @@ public record AccessLog(LogObjectWriter objects) {
         S3Error code = refused != null ? refused.error() : error != null ? S3Error.INTERNAL_ERROR : null;
         AuthType type = call.sender().type();
         boolean query = type == AuthType.QUERY_V2 || type == AuthType.QUERY_V4;
-        String time = Long.toString((call.gateway().clock().nanoTime() - start) / 1_000_000);
+        String time = Long.toString((call.clock().nanoTime() - start) / 1_000_000);
         String uri = call.request().path()
                 + (call.request().rawQuery().isEmpty()
                         ? ""
@@ -184,7 +189,7 @@ public record AccessLog(LogObjectWriter objects) {
                         " ",
                         source.owner(),
                         source.name(),
-                        TIME.format(call.gateway().clock().now()),
+                        TIME.format(call.clock().now()),
                         word(call.request().peer()),
                         call.user() == null ? "-" : word(call.userId()),
                         word(headers.get(NotificationEventResolver.REQUEST_ID, "")),

@@ -25,7 +25,11 @@ public final class BucketLogging {
     /** The name of the bucket attribute that holds the modification time of the logging configuration. */
     private static final String MODIFIED = "logging-modified";
 
-    private BucketLogging() {}
+    private final LogObjectWriter logObjects;
+
+    public BucketLogging(LogObjectWriter logObjects) {
+        this.logObjects = logObjects;
+    }
 
     public static CompletableFuture<Response> get(RequestContext call) {
         String stored = call.bucket().document(LoggingConfiguration.DOCUMENT);
@@ -39,7 +43,7 @@ public final class BucketLogging {
     }
 
     /** Replaces the configuration. Only the owner of the bucket may do so, whatever its policy says. */
-    public static CompletableFuture<Response> put(RequestContext call) {
+    public CompletableFuture<Response> put(RequestContext call) {
         Bucket source = call.bucket();
         call.require(Right.Only.BUCKET_OWNER);
         return call.xml(ROOT).thenCompose(document -> {
@@ -49,7 +53,7 @@ public final class BucketLogging {
             }
             S3Error.INVALID_ARGUMENT.throwIf(
                     Bytes.of(log.prefix()).size() > MAX_PREFIX_BYTES, "TargetPrefix is too long.");
-            return new LogObjectWriter(call.gateway(), call.access())
+            return logObjects
                     .target(Authorizer.withLogTarget(source, null), log)
                     .thenCompose(target -> {
                         checkTarget(source, target);
@@ -78,11 +82,11 @@ public final class BucketLogging {
      *
      * @param drained the ended log that this request has drained, if any
      */
-    private static CompletableFuture<Response> store(
+    private CompletableFuture<Response> store(
             RequestContext call, @Nullable String document, @Nullable Bucket target, @Nullable EndedLog drained) {
-        Instant now = call.gateway().clock().steadyNow();
+        Instant now = call.clock().steadyNow();
         // Another request may have changed the configuration since this one has read the bucket.
-        String request = call.gateway().uniqueName();
+        String request = call.ids().unique();
         return call.updateBucket(bucket -> {
                     String replaced = bucket.document(LoggingConfiguration.DOCUMENT);
                     EndedLog forgotten = EndedLog.nextForgotten(bucket);
@@ -99,13 +103,11 @@ public final class BucketLogging {
                 .thenCompose(bucket -> {
                     if (!Objects.equals(document, bucket.document(LoggingConfiguration.DOCUMENT))) {
                         EndedLog oldest = Objects.requireNonNull(EndedLog.nextForgotten(bucket));
-                        return new LogObjectWriter(call.gateway(), call.access())
-                                .drain(bucket, oldest)
-                                .thenCompose(x -> store(call, document, target, oldest));
+                        return logObjects.drain(bucket, oldest).thenCompose(x -> store(call, document, target, oldest));
                     }
                     List<EndedLog> ended = EndedLog.of(bucket);
                     if (!ended.isEmpty() && ended.getFirst().request().equals(request)) {
-                        return new LogObjectWriter(call.gateway(), call.access())
+                        return logObjects
                                 .finish(bucket, ended.getFirst().configuration(bucket), document != null)
                                 .thenApply(key -> flushed("PutBucketLoggingOutput", key));
                     }
@@ -120,11 +122,9 @@ public final class BucketLogging {
      * Flushes the pending log records of a bucket that is deleted. Returns the key of the log object, or an empty
      * string if none was written.
      */
-    public static CompletableFuture<String> finish(RequestContext call) {
+    public CompletableFuture<String> finish(RequestContext call) {
         LoggingConfiguration log = LoggingConfiguration.of(call.bucket());
-        return log == null
-                ? CompletableFuture.completedFuture("")
-                : new LogObjectWriter(call.gateway(), call.access()).finish(call.bucket(), log, false);
+        return log == null ? CompletableFuture.completedFuture("") : logObjects.finish(call.bucket(), log, false);
     }
 
     private static Response flushed(String root, String key) {
@@ -132,11 +132,9 @@ public final class BucketLogging {
     }
 
     /** Handles Ceph's PostBucketLogging extension: flushes the pending records to a log object. */
-    public static CompletableFuture<Response> post(RequestContext call) {
+    public CompletableFuture<Response> post(RequestContext call) {
         LoggingConfiguration log =
                 S3Error.INVALID_REQUEST.throwIfNull(LoggingConfiguration.of(call.bucket()), "The bucket has no log.");
-        return new LogObjectWriter(call.gateway(), call.access())
-                .flush(call.bucket(), log, true)
-                .thenApply(key -> flushed("PostBucketLoggingOutput", key));
+        return logObjects.flush(call.bucket(), log, true).thenApply(key -> flushed("PostBucketLoggingOutput", key));
     }
 }

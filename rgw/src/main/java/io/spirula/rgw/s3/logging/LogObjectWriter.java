@@ -11,9 +11,14 @@ import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.s3.lock.ObjectLock;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.EncryptionKeys;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
+import io.spirula.rgw.storage.MultisiteLink;
 import io.spirula.rgw.storage.NewObjectMetadata;
 import io.spirula.rgw.storage.ObjectChangeLog;
+import io.spirula.rgw.storage.ObjectStorage;
+import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -59,7 +64,11 @@ public final class LogObjectWriter {
     private static final int PAUSE_FACTOR = 4;
     private static final Duration MAX_PAUSE = Duration.ofMillis(200);
 
-    private final GatewayStorageLayer gateway;
+    private final GatewayMetadata metadata;
+    private final ObjectStorage storage;
+    private final EncryptionKeys keys;
+    private final IdGenerator ids;
+    private final BackgroundTasks background;
     private final Authorizer access;
     /**
      * The time at which this gateway last checked whether a bucket's pending log records are older than the roll time,
@@ -69,19 +78,41 @@ public final class LogObjectWriter {
 
     private int unawaited;
 
-    public LogObjectWriter(GatewayStorageLayer gateway, Authorizer access) {
-        this(gateway, access, Collections.synchronizedMap(new LruMap<>(MAX_COMPARED)));
+    public LogObjectWriter(
+            GatewayMetadata metadata,
+            ObjectStorage storage,
+            EncryptionKeys keys,
+            IdGenerator ids,
+            BackgroundTasks background,
+            Authorizer access) {
+        this(metadata, storage, keys, ids, background, access, Collections.synchronizedMap(new LruMap<>(MAX_COMPARED)));
     }
 
-    private LogObjectWriter(GatewayStorageLayer gateway, Authorizer access, Map<String, Instant> compared) {
-        this.gateway = gateway;
+    private LogObjectWriter(
+            GatewayMetadata metadata,
+            ObjectStorage storage,
+            EncryptionKeys keys,
+            IdGenerator ids,
+            BackgroundTasks background,
+            Authorizer access,
+            Map<String, Instant> compared) {
+        this.metadata = metadata;
+        this.storage = storage;
+        this.keys = keys;
+        this.ids = ids;
+        this.background = background;
         this.access = access;
         this.compared = compared;
     }
 
-    /** Returns the writer for a further reactor of this gateway. */
-    public LogObjectWriter onReactor(GatewayStorageLayer layer) {
-        return new LogObjectWriter(layer, access, compared);
+    /** Returns a writer that has not yet compared any log's age with its roll time. */
+    LogObjectWriter withoutHistory() {
+        return new LogObjectWriter(metadata, storage, keys, ids, background, access);
+    }
+
+    /** Returns a writer for a further reactor, which shares with the main reactor's when each log was last checked. */
+    public LogObjectWriter withHistoryOf(LogObjectWriter main) {
+        return new LogObjectWriter(metadata, storage, keys, ids, background, access, main.compared);
     }
 
     /**
@@ -95,8 +126,8 @@ public final class LogObjectWriter {
 
     /** Returns the target bucket of a logging configuration, or null if it does not exist in this zonegroup. */
     CompletableFuture<@Nullable Bucket> findTarget(Bucket source, LoggingConfiguration log) {
-        return gateway.buckets().find(log.tenant(), log.bucket()).thenApply(target -> {
-            if (target == null || gateway.location(target).elsewhere() != null) {
+        return metadata.buckets().find(log.tenant(), log.bucket()).thenApply(target -> {
+            if (target == null || metadata.multisite().location(target).elsewhere() != null) {
                 return null;
             }
             if (!access.acceptsLogs(target, source, log.prefix())) {
@@ -117,17 +148,27 @@ public final class LogObjectWriter {
      */
     CompletableFuture<Void> addLater(Bucket source, LoggingConfiguration log, String record) {
         Supplier<CompletableFuture<Void>> add =
-                () -> target(source, log).thenCompose(target -> add(source, gateway.changeLog(target), log, record));
+                () -> target(source, log).thenCompose(target -> add(source, storage.changeLog(target), log, record));
         if (unawaited == MAX_UNAWAITED) {
-            return gateway.background().run(recording(source), add);
+            return background.run(recording(source), add);
         }
         unawaited++;
-        gateway.background().start(recording(source), add, () -> unawaited--);
+        background.start(recording(source), add, () -> unawaited--);
         return CompletableFuture.allOf();
     }
 
+    /** Returns the log in which a target bucket keeps the records that are in no log object yet. */
+    ObjectChangeLog pendingRecords(Bucket target) {
+        return storage.changeLog(target);
+    }
+
+    /** Reports that a record of a bucket's log is lost. */
+    void recordingFailed(Bucket source, Throwable error) {
+        background.failed(recording(source), error);
+    }
+
     /** Returns the name of the background task that stores single records of a bucket's log. */
-    static String recording(Bucket source) {
+    private static String recording(Bucket source) {
         return "store a record in the log of bucket " + source.name();
     }
 
@@ -145,14 +186,14 @@ public final class LogObjectWriter {
      * does.
      */
     CompletableFuture<Void> add(Bucket source, ObjectChangeLog target, LoggingConfiguration log, String record) {
-        Instant now = gateway.clock().steadyNow();
+        Instant now = ids.clock().steadyNow();
         long time = ChronoUnit.MICROS.between(Instant.EPOCH, now);
-        String name = RECORD + HexFormat.of().toHexDigits(time) + gateway.uniqueName();
+        String name = RECORD + HexFormat.of().toHexDigits(time) + ids.unique();
         Instant last = compared.putIfAbsent(source.id(), now);
         boolean due =
                 last != null && !last.plus(log.rollTime()).isAfter(now) && compared.replace(source.id(), last, now);
         CompletableFuture<Void> rolled =
-                due ? gateway.background().run(rolling(source), () -> roll(source)) : CompletableFuture.allOf();
+                due ? background.run(rolling(source), () -> roll(source)) : CompletableFuture.allOf();
         return rolled.thenCompose(x -> target.put(row(log), name, Bytes.of(record)))
                 .thenCompose(x -> log.journal() ? finishIfEnded(source, log) : CompletableFuture.allOf());
     }
@@ -162,7 +203,7 @@ public final class LogObjectWriter {
      * later flush would pick up these records.
      */
     private CompletableFuture<Void> finishIfEnded(Bucket source, LoggingConfiguration log) {
-        return gateway.buckets().find(source.tenant(), source.name()).thenCompose(now -> {
+        return metadata.buckets().find(source.tenant(), source.name()).thenCompose(now -> {
             LoggingConfiguration current = now == null ? null : LoggingConfiguration.of(now);
             boolean goesOn = current != null
                     && current.tenant().equals(log.tenant())
@@ -190,12 +231,12 @@ public final class LogObjectWriter {
      * no request's budget covers.
      */
     private <T> CompletableFuture<T> serializedPerOwner(Bucket source, Supplier<CompletableFuture<T>> work) {
-        return gateway.queues("logs").add(Bytes.of(source.owner()), work);
+        return storage.queues().ofTable("logs").add(Bytes.of(source.owner()), work);
     }
 
     private CompletableFuture<String> flush(
             Bucket source, Bucket target, LoggingConfiguration log, boolean evenIfEmpty) {
-        ObjectChangeLog records = gateway.changeLog(target);
+        ObjectChangeLog records = storage.changeLog(target);
         Bytes row = row(log);
         return AsyncLoop.iterate(
                 "",
@@ -226,51 +267,52 @@ public final class LogObjectWriter {
     CompletableFuture<String> finish(Bucket source, LoggingConfiguration log, boolean evenIfEmpty) {
         return serializedPerOwner(
                         source,
-                        () -> gateway.buckets().find(log.tenant(), log.bucket()).thenCompose(target -> {
-                            if (target == null) {
-                                return CompletableFuture.completedFuture("");
-                            }
-                            boolean welcome = source.owner().equals(target.owner())
-                                    || access.acceptsLogs(target, source, log.prefix());
-                            return flush(source, target, log, evenIfEmpty && welcome);
-                        }))
+                        () -> metadata.buckets()
+                                .find(log.tenant(), log.bucket())
+                                .thenCompose(target -> {
+                                    if (target == null) {
+                                        return CompletableFuture.completedFuture("");
+                                    }
+                                    boolean welcome = source.owner().equals(target.owner())
+                                            || access.acceptsLogs(target, source, log.prefix());
+                                    return flush(source, target, log, evenIfEmpty && welcome);
+                                }))
                 .exceptionally(error -> {
-                    gateway.background().failed(finishing(source), error);
+                    background.failed(finishing(source), error);
                     return "";
                 });
     }
 
     /** Stores a log object with the default encryption and retention of its bucket, as an upload would get them. */
     private CompletableFuture<Void> store(Bucket target, Bytes row, String key, Bytes content) {
-        return ServerSideEncryption.ofBucket(gateway, target)
+        return ServerSideEncryption.ofBucket(keys, target)
                 .thenCompose(encryption -> {
                     Map<String, String> attributes = new TreeMap<>(encryption.attributes());
-                    attributes.putAll(
-                            ObjectLock.defaults(target, gateway.clock().latestNow()));
+                    attributes.putAll(ObjectLock.defaults(target, ids.clock().latestNow()));
                     Map<String, String> headers = Map.of("content-type", "text/plain");
                     NewObjectMetadata draft = new NewObjectMetadata(
                                     target.owner(), "STANDARD", content.size(), Bytes.EMPTY, headers, () -> attributes)
                             .withKey(encryption.key());
-                    return gateway.objects(target).put(Bytes.of(key), draft, ByteSource.of(content), present -> {});
+                    return storage.objects(target).put(Bytes.of(key), draft, ByteSource.of(content), present -> {});
                 })
-                .thenCompose(x -> gateway.changeLog(target).remove(row, CONTENT + key));
+                .thenCompose(x -> storage.changeLog(target).remove(row, CONTENT + key));
     }
 
     private String objectKey(Bucket source, LoggingConfiguration log) {
-        Instant now = gateway.clock().steadyNow();
+        Instant now = ids.clock().steadyNow();
         // Starts with the microseconds, so that the objects of one second sort by their time.
         String unique = "%05x".formatted(now.get(ChronoField.MICRO_OF_SECOND))
-                + gateway.uniqueName().substring(0, 11);
+                + ids.unique().substring(0, 11);
         String name = TIME.format(now) + unique.toUpperCase(Locale.ROOT);
         return log.partitioned() == null
                 ? log.prefix() + name
-                : log.prefix() + source.owner() + "/" + GatewayStorageLayer.REGION + "/" + source.name() + "/"
+                : log.prefix() + source.owner() + "/" + MultisiteLink.REGION + "/" + source.name() + "/"
                         + DAY.format(now) + name;
     }
 
     /** Writes all records that are older than the roll time of their log to log objects. */
     public CompletableFuture<Void> rollAll(Reactor reactor) {
-        return gateway.buckets().each(source -> rollAndPause(source, reactor));
+        return metadata.buckets().each(source -> rollAndPause(source, reactor));
     }
 
     /**
@@ -283,8 +325,8 @@ public final class LogObjectWriter {
         }
         long startNanos = reactor.clock().nanoTime();
         String task = "write the log of bucket " + source.name() + " that ended at ";
-        return AsyncLoop.each(ended, log -> gateway.background().run(task + log.time(), () -> rollEnded(source, log)))
-                .thenCompose(x -> gateway.background().run(rolling(source), () -> roll(source)))
+        return AsyncLoop.each(ended, log -> background.run(task + log.time(), () -> rollEnded(source, log)))
+                .thenCompose(x -> background.run(rolling(source), () -> roll(source)))
                 .thenApply(x -> PAUSE_FACTOR * (reactor.clock().nanoTime() - startNanos))
                 .thenCompose(nanos -> AsyncLoop.pause(reactor, Duration.ofNanos(Math.min(nanos, MAX_PAUSE.toNanos()))))
                 .thenAccept(x -> {});
@@ -299,7 +341,7 @@ public final class LogObjectWriter {
                 source,
                 () -> target(source, log)
                         .thenCompose(target -> roll(
-                                source, target, log, gateway.clock().steadyNow().minus(log.rollTime()))));
+                                source, target, log, ids.clock().steadyNow().minus(log.rollTime()))));
     }
 
     /** Writes the records that a change of a bucket's logging configuration has left behind. */
@@ -307,12 +349,11 @@ public final class LogObjectWriter {
         LoggingConfiguration log = ended.configuration(source);
         // Later records belong to another log with the same target and prefix.
         Instant last = ended.time().plus(LONGEST_CHANGE);
-        return gateway.buckets()
+        return metadata.buckets()
                 .find(log.tenant(), log.bucket())
-                .thenCompose(
-                        target -> target == null || gateway.clock().steadyNow().isBefore(last)
-                                ? CompletableFuture.allOf()
-                                : serializedPerOwner(source, () -> roll(source, target, log, last)));
+                .thenCompose(target -> target == null || ids.clock().steadyNow().isBefore(last)
+                        ? CompletableFuture.allOf()
+                        : serializedPerOwner(source, () -> roll(source, target, log, last)));
     }
 
     /**
@@ -320,15 +361,15 @@ public final class LogObjectWriter {
      */
     CompletableFuture<Void> drain(Bucket source, EndedLog ended) {
         LoggingConfiguration log = ended.configuration(source);
-        Instant now = gateway.clock().steadyNow();
+        Instant now = ids.clock().steadyNow();
         Instant last = ended.time().plus(LONGEST_CHANGE);
-        return gateway.buckets()
+        return metadata.buckets()
                 .find(log.tenant(), log.bucket())
                 .thenCompose(target -> target == null
                         ? CompletableFuture.allOf()
                         : serializedPerOwner(source, () -> roll(source, target, log, last.isAfter(now) ? now : last)))
                 .exceptionally(error -> {
-                    gateway.background().failed(finishing(source), error);
+                    background.failed(finishing(source), error);
                     throw S3Error.OPERATION_ABORTED.exception("The records of an earlier logging configuration cannot"
                             + " be written to the bucket '" + log.bucket() + "'. Try again when it accepts objects.");
                 });
@@ -338,7 +379,7 @@ public final class LogObjectWriter {
     private CompletableFuture<Void> roll(Bucket source, Bucket target, LoggingConfiguration log, Instant due) {
         return AsyncLoop.follow(
                 row(log),
-                row -> gateway.changeLog(target).listOfKey(row, "", 1).thenCompose(page -> {
+                row -> storage.changeLog(target).listOfKey(row, "", 1).thenCompose(page -> {
                     ObjectChangeLog.Entry first =
                             page.entries().isEmpty() ? null : page.entries().getFirst();
                     if (first == null) {

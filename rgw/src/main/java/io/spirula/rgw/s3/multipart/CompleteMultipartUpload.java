@@ -19,6 +19,7 @@ import io.spirula.rgw.s3.lock.ObjectLock;
 import io.spirula.rgw.s3.object.ChecksumHeaders;
 import io.spirula.rgw.s3.object.PutObject;
 import io.spirula.rgw.s3.object.WriteConditions;
+import io.spirula.rgw.storage.EncryptionKeys;
 import io.spirula.rgw.storage.MultipartUpload;
 import io.spirula.rgw.storage.MultipartUploads;
 import io.spirula.rgw.storage.ObjectAttributeNames;
@@ -39,6 +40,12 @@ public final class CompleteMultipartUpload implements S3Operation {
     /** A part that the request names. */
     private record RequestedPart(int number, String etag, XmlElement element) {}
 
+    private final EncryptionKeys keys;
+
+    public CompleteMultipartUpload(EncryptionKeys keys) {
+        this.keys = keys;
+    }
+
     @Override
     public CompletableFuture<Response> run(RequestContext call) {
         String id = call.query().get("uploadId", "");
@@ -56,10 +63,10 @@ public final class CompleteMultipartUpload implements S3Operation {
      * Verifies the SSE-C key of a CompleteMultipartUpload request. As on S3, the request may omit the key unless the
      * upload was created with a checksum algorithm. Checksums that an SDK has added to the parts do not count.
      */
-    private static void checkKey(RequestContext call, MultipartUpload upload) {
+    private void checkKey(RequestContext call, MultipartUpload upload) {
         if (ServerSideEncryption.isRequested(call.headers())
                 || MultipartChecksumKind.of(upload).algorithm() != null) {
-            ServerSideEncryption.checkCustomerKey(call, upload);
+            ServerSideEncryption.checkCustomerKey(keys, call, upload);
         }
     }
 
@@ -82,7 +89,7 @@ public final class CompleteMultipartUpload implements S3Operation {
         return named;
     }
 
-    private static CompletableFuture<ObjectVersion> complete(
+    private CompletableFuture<ObjectVersion> complete(
             RequestContext call, MultipartUploads uploads, MultipartUpload upload, List<RequestedPart> named) {
         return uploads.complete(
                 call.key(),
@@ -99,8 +106,7 @@ public final class CompleteMultipartUpload implements S3Operation {
      * Checks the chosen parts against the request, and returns the attributes with the object's checksum and default
      * retention.
      */
-    private static Map<String, String> attributes(
-            RequestContext call, MultipartUpload upload, List<UploadedPart> parts) {
+    private Map<String, String> attributes(RequestContext call, MultipartUpload upload, List<UploadedPart> parts) {
         checkKey(call, upload);
         checkSize(call.headers(), parts);
         ObjectChecksum joined = MultipartChecksumKind.of(upload).verified(call.headers(), parts);

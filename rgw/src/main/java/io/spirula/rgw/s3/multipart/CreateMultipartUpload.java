@@ -7,6 +7,7 @@ import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.s3.object.ExpirationHeaders;
 import io.spirula.rgw.s3.object.NewObjectSettings;
+import io.spirula.rgw.storage.EncryptionKeys;
 import io.spirula.rgw.storage.NewObjectMetadata;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.Map;
@@ -14,9 +15,15 @@ import java.util.concurrent.CompletableFuture;
 
 /** Starts a multipart upload. */
 public final class CreateMultipartUpload implements S3Operation {
+    private final EncryptionKeys keys;
+
+    public CreateMultipartUpload(EncryptionKeys keys) {
+        this.keys = keys;
+    }
+
     @Override
     public CompletableFuture<Response> run(RequestContext call) {
-        return NewObjectSettings.of(call).thenCompose(object -> start(call, object));
+        return NewObjectSettings.of(keys, call).thenCompose(object -> start(call, object));
     }
 
     private static CompletableFuture<Response> start(RequestContext call, NewObjectSettings object) {

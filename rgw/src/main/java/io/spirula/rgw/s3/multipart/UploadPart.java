@@ -9,12 +9,19 @@ import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.s3.object.ChecksumHeaders;
+import io.spirula.rgw.storage.EncryptionKeys;
 import io.spirula.rgw.storage.MultipartUploads;
 import io.spirula.rgw.storage.UploadedPart;
 import java.util.concurrent.CompletableFuture;
 
 /** Stores one part of a multipart upload. */
 public final class UploadPart implements S3Operation {
+    private final EncryptionKeys keys;
+
+    public UploadPart(EncryptionKeys keys) {
+        this.keys = keys;
+    }
+
     @Override
     public CompletableFuture<Response> run(RequestContext call) {
         call.requireLength();
@@ -23,7 +30,7 @@ public final class UploadPart implements S3Operation {
         return uploads.find(call.key(), call.query().get("uploadId", "")).thenCompose(upload -> {
             ChecksumAlgorithm wanted = MultipartChecksumKind.of(upload).algorithm();
             ChecksummedBody body = ChecksumHeaders.body(call.sender(), wanted);
-            return ServerSideEncryption.ofParts(call, upload)
+            return ServerSideEncryption.ofParts(keys, call, upload)
                     .thenCompose(key -> uploads.putPart(
                             call.key(), upload, number, call.sender().length(), call.limited(body), key, md5 -> {
                                 body.checkMd5(md5);

@@ -9,6 +9,7 @@ import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.s3.object.ChecksumHeaders;
 import io.spirula.rgw.s3.object.CopySource;
+import io.spirula.rgw.storage.EncryptionKeys;
 import io.spirula.rgw.storage.MultipartUpload;
 import io.spirula.rgw.storage.MultipartUploads;
 import io.spirula.rgw.xml.XmlWriter;
@@ -20,6 +21,12 @@ import java.util.regex.Pattern;
 public final class UploadPartCopy implements S3Operation {
     private static final Pattern RANGE = Pattern.compile("bytes=(\\d{1,18})-(\\d{1,18})");
 
+    private final EncryptionKeys keys;
+
+    public UploadPartCopy(EncryptionKeys keys) {
+        this.keys = keys;
+    }
+
     @Override
     public CompletableFuture<Response> run(RequestContext call) {
         int number = UploadPart.number(call);
@@ -29,7 +36,7 @@ public final class UploadPartCopy implements S3Operation {
                         CopySource.find(call).thenCompose(source -> copy(call, source, uploads, upload, number)));
     }
 
-    private static CompletableFuture<Response> copy(
+    private CompletableFuture<Response> copy(
             RequestContext call, CopySource source, MultipartUploads uploads, MultipartUpload upload, int number) {
         long size = source.version().size();
         String range = call.headers().get("x-amz-copy-source-range");
@@ -43,9 +50,9 @@ public final class UploadPartCopy implements S3Operation {
             throw S3Error.INVALID_RANGE.exception("The copy range lies outside of the source object.");
         }
         ChecksumAlgorithm wanted = MultipartChecksumKind.of(upload).algorithm();
-        return source.read(call, from, length, wanted, body -> {
+        return source.read(keys, call, from, length, wanted, body -> {
                     call.keepAlive().start(source.responseHeaders(upload.attributes()));
-                    return ServerSideEncryption.ofParts(call, upload)
+                    return ServerSideEncryption.ofParts(keys, call, upload)
                             .thenCompose(key -> uploads.putPart(
                                     call.key(),
                                     upload,

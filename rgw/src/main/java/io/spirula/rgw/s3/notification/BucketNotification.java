@@ -25,7 +25,11 @@ public final class BucketNotification {
     private static final BucketXmlConfiguration DOCUMENT =
             new BucketXmlConfiguration(NotificationRule.DOCUMENT, ROOT, S3Error.NO_SUCH_KEY, NotificationRule::of);
 
-    private BucketNotification() {}
+    private final TopicRegistry topics;
+
+    public BucketNotification(TopicRegistry topics) {
+        this.topics = topics;
+    }
 
     /** Returns all rules, or with {@code ?notification=ID} one of them. */
     public static CompletableFuture<Response> get(RequestContext call) {
@@ -46,15 +50,14 @@ public final class BucketNotification {
     /**
      * Replaces the notification rules and generates missing IDs. The caller must be allowed to publish to their topics.
      */
-    public static CompletableFuture<Response> put(RequestContext call) {
+    public CompletableFuture<Response> put(RequestContext call) {
         return call.xml(ROOT).thenCompose(document -> {
             List<XmlElement> rules = new ArrayList<>();
             for (XmlElement rule : document.children()) {
                 boolean hasId = rule.child("Id") != null;
-                rules.add(hasId ? rule : rule.with("Id", call.gateway().uniqueName()));
+                rules.add(hasId ? rule : rule.with("Id", call.ids().unique()));
             }
             XmlElement configuration = new XmlElement(ROOT, rules);
-            TopicRegistry topics = new TopicRegistry(call.gateway());
             String text = DOCUMENT.text(configuration);
             StringJoiner owners = new StringJoiner("&");
             return AsyncLoop.each(

@@ -15,6 +15,7 @@ import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.storage.BucketObjects;
+import io.spirula.rgw.storage.EncryptionKeys;
 import io.spirula.rgw.storage.NewObjectMetadata;
 import io.spirula.rgw.storage.ObjectAttributeNames;
 import io.spirula.rgw.storage.ObjectVersion;
@@ -30,12 +31,18 @@ public final class CopyObject implements S3Operation {
     /** The size up to which the gateway itself repeats a copy within one key that has lost a race. */
     private static final long REPEATED_BYTES_MAX = 64 << 20;
 
-    @Override
-    public CompletableFuture<Response> run(RequestContext call) {
-        return NewObjectSettings.of(call).thenCompose(object -> copy(call, object));
+    private final EncryptionKeys keys;
+
+    public CopyObject(EncryptionKeys keys) {
+        this.keys = keys;
     }
 
-    private static CompletableFuture<Response> copy(RequestContext call, NewObjectSettings object) {
+    @Override
+    public CompletableFuture<Response> run(RequestContext call) {
+        return NewObjectSettings.of(keys, call).thenCompose(object -> copy(call, object));
+    }
+
+    private CompletableFuture<Response> copy(RequestContext call, NewObjectSettings object) {
         Headers headers = call.headers();
         boolean replace = directive(headers, "x-amz-metadata-directive");
         boolean replaceTags = directive(headers, "x-amz-tagging-directive");
@@ -75,7 +82,7 @@ public final class CopyObject implements S3Operation {
             }
             // Otherwise the old data would replace a write of the key that was acknowledged meanwhile.
             BucketObjects target = hasSameKey ? call.objects().requiring(source::requireUnchanged) : call.objects();
-            return source.read(call, 0, original.size(), checksum, body -> {
+            return source.read(keys, call, 0, original.size(), checksum, body -> {
                 call.keepAlive().start(responseHeaders(source, attributes));
                 NewObjectMetadata draft = new NewObjectMetadata(
                         object.acl().owner(),
@@ -116,14 +123,15 @@ public final class CopyObject implements S3Operation {
                                 && ChecksumHeaders.of(original).containsKey(requested.name()));
     }
 
-    private static CompletableFuture<ObjectVersion> replaceMetadata(
+    private CompletableFuture<ObjectVersion> replaceMetadata(
             RequestContext call, NewObjectSettings object, ObjectVersion original, Map<String, String> attributes) {
         call.checkSize(original.size());
         for (String ofData : List.of(ObjectAttributeNames.ENCRYPTION_KEY, ObjectAttributeNames.PARTS)) {
             attributes.compute(ofData, (name, unused) -> original.attribute(name));
         }
         NewObjectMetadata draft = object.draft(call, original.size(), ignored -> attributes);
-        return ServerSideEncryption.ofSource(call, original) // The sender must have the key, as for any other copy.
+        return ServerSideEncryption.ofSource(
+                        keys, call, original) // The sender must have the key, as for any other copy.
                 .thenCompose(
                         done -> call.objects().replaceMetadata(call.key(), original, draft, WriteConditions.of(call)));
     }

@@ -17,6 +17,7 @@ import io.spirula.rgw.s3.configuration.RequestPayment;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketObjects;
+import io.spirula.rgw.storage.EncryptionKeys;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.Versioning;
 import java.util.List;
@@ -54,6 +55,7 @@ public record CopySource(
      * @param wanted the algorithm of a checksum to compute, or null
      */
     public <T> CompletableFuture<T> read(
+            EncryptionKeys keys,
             RequestContext call,
             long from,
             long length,
@@ -61,7 +63,7 @@ public record CopySource(
             Function<ChecksummedBody, CompletableFuture<T>> use) {
         call.checkSize(length);
         List<ChecksumAlgorithm> algorithms = wanted == null ? List.of() : List.of(wanted);
-        return ServerSideEncryption.ofSource(call, version)
+        return ServerSideEncryption.ofSource(keys, call, version)
                 .thenCompose(dataKey -> objects.read(key, version, dataKey, from, length))
                 .thenApply(data -> new ChecksummedBody(data, new Headers(), new Headers(), algorithms))
                 .thenCompose(body ->
@@ -84,7 +86,7 @@ public record CopySource(
             if (bucket == null) {
                 throw S3Error.NO_SUCH_BUCKET.ofBucket(target.bucket());
             }
-            if (call.gateway().location(bucket).elsewhere() != null) {
+            if (call.location(bucket).elsewhere() != null) {
                 throw S3Error.INVALID_REQUEST.exception("The source bucket is in another zone group.");
             }
             if (!bucket.owner().equals(call.headers().get("x-amz-source-expected-bucket-owner", bucket.owner()))) {

@@ -92,7 +92,7 @@ public final class DeleteObject implements S3Operation {
      */
     public static CompletableFuture<DeleteResult> delete(RequestContext call, Conditions conditions) {
         PutObject.checkKey(call.key());
-        Instant now = call.gateway().clock().earliestNow();
+        Instant now = call.clock().earliestNow();
         boolean bypass = ObjectLock.bypass(call);
         return call.objects()
                 .delete(call.key(), call.versionId(), call.userId(), version -> {

@@ -11,6 +11,8 @@ import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.replication.ReplicationLog;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption.Reading;
+import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.EncryptionKeys;
 import io.spirula.rgw.storage.ObjectAttributeNames;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.UploadedPart;
@@ -18,10 +20,19 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Returns an object's headers, and its data or a part of it. HEAD does the same without the data. */
 public final class GetObject implements S3Operation {
+    private final EncryptionKeys keys;
+    private final Function<Bucket, ReplicationLog> replicationLogs;
+
+    public GetObject(EncryptionKeys keys, Function<Bucket, ReplicationLog> replicationLogs) {
+        this.keys = keys;
+        this.replicationLogs = replicationLogs;
+    }
+
     @Override
     public CompletableFuture<Response> run(RequestContext call) {
         ObjectHeaders.checkReplacements(call);
@@ -85,7 +96,7 @@ public final class GetObject implements S3Operation {
         return time != null && time.getEpochSecond() == version.modified().getEpochSecond();
     }
 
-    private static CompletableFuture<Response> part(
+    private CompletableFuture<Response> part(
             RequestContext call, ObjectVersion version, List<UploadedPart> parts, int number) {
         if (parts.isEmpty()) {
             S3Error.INVALID_PART.throwIf(number != 1);
@@ -114,8 +125,7 @@ public final class GetObject implements S3Operation {
         return response;
     }
 
-    private static CompletableFuture<Response> respond(
-            RequestContext call, ObjectVersion version, @Nullable ByteRange range) {
+    private CompletableFuture<Response> respond(RequestContext call, ObjectVersion version, @Nullable ByteRange range) {
         long from = range == null ? 0 : range.from();
         long length = range == null ? version.size() : range.length();
         boolean head = call.request().method().equals("HEAD");
@@ -128,11 +138,12 @@ public final class GetObject implements S3Operation {
         ServerSideEncryption.write(response, version.attributes());
         Reading ofHead = wantsChecksums(call) ? Reading.CHECKSUMS : Reading.HEADERS;
         // The stream is opened last, because nothing would close it after a failure.
-        return new ReplicationLog(call.gateway(), call.bucket())
+        return replicationLogs
+                .apply(call.bucket())
                 .status(call.key(), version)
                 .thenCompose(status -> {
                     status.ifPresent(known -> response.with("x-amz-replication-status", known.name()));
-                    return ServerSideEncryption.ofRead(call, version, head ? ofHead : Reading.DATA);
+                    return ServerSideEncryption.ofRead(keys, call, version, head ? ofHead : Reading.DATA);
                 })
                 .thenCompose(key -> head
                         ? CompletableFuture.completedFuture(ByteSource.EMPTY)

@@ -8,6 +8,7 @@ import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
+import io.spirula.rgw.storage.EncryptionKeys;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.UploadedPart;
 import io.spirula.rgw.xml.XmlWriter;
@@ -23,6 +24,12 @@ public final class GetObjectAttributes implements S3Operation {
     private static final Set<String> KNOWN = Set.of("ETag", "Checksum", "ObjectParts", "StorageClass", "ObjectSize");
     private static final int MAX_PARTS = 1000;
 
+    private final EncryptionKeys keys;
+
+    public GetObjectAttributes(EncryptionKeys keys) {
+        this.keys = keys;
+    }
+
     @Override
     public CompletableFuture<Response> run(RequestContext call) {
         ObjectVersion version = call.object();
@@ -33,7 +40,7 @@ public final class GetObjectAttributes implements S3Operation {
         if (wanted.isEmpty() || !KNOWN.containsAll(wanted)) {
             throw S3Exception.ofArgument(HEADER, "The header " + HEADER + " must name known attributes.");
         }
-        return ServerSideEncryption.ofRead(call, version, ServerSideEncryption.Reading.CHECKSUMS)
+        return ServerSideEncryption.ofRead(keys, call, version, ServerSideEncryption.Reading.CHECKSUMS)
                 .thenCompose(key -> call.objects().parts(call.key(), version))
                 .thenApply(parts -> {
                     XmlWriter xml = XmlWriter.s3("GetObjectAttributesResponse");

@@ -8,6 +8,7 @@ import io.spirula.rgw.s3.access.RequestedAcl;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.s3.lock.ObjectLock;
 import io.spirula.rgw.s3.tagging.TagSet;
+import io.spirula.rgw.storage.EncryptionKeys;
 import io.spirula.rgw.storage.NewObjectMetadata;
 import io.spirula.rgw.storage.ObjectAttributeNames;
 import java.util.Map;
@@ -21,9 +22,9 @@ public record NewObjectSettings(AccessControlList acl, ServerSideEncryption encr
      * Reads the ACL and encryption headers of a request. Fails if the bucket refuses the ACL, or if the encryption key
      * is not available.
      */
-    public static CompletableFuture<NewObjectSettings> of(RequestContext call) {
+    public static CompletableFuture<NewObjectSettings> of(EncryptionKeys keys, RequestContext call) {
         return RequestedAcl.ofUpload(call)
-                .thenCompose(acl -> ServerSideEncryption.ofUpload(call)
+                .thenCompose(acl -> ServerSideEncryption.ofUpload(keys, call)
                         .thenApply(encryption -> new NewObjectSettings(acl, encryption)));
     }
 

@@ -12,6 +12,7 @@ import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.s3.tagging.TagSet;
+import io.spirula.rgw.storage.EncryptionKeys;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.xml.RequestXmlSchema;
 import io.spirula.rgw.xml.XmlElement;
@@ -64,10 +65,16 @@ public final class PostObject implements S3Operation {
                 form.user(), form.accessKey(), form.sessionToken(), form.type(), upload, form.length(), form.trailer());
     }
 
+    private final EncryptionKeys keys;
+
+    public PostObject(EncryptionKeys keys) {
+        this.keys = keys;
+    }
+
     @Override
     public CompletableFuture<Response> run(RequestContext call) {
         PutObject.checkKey(call.key());
-        return PutObject.store(call)
+        return PutObject.store(keys, call)
                 .thenApply(version -> PutObject.describe(
                         ServerSideEncryption.writeContext(respond(call, version), version.attributes())
                                 .with("etag", XmlResponses.quoted(version.etag())),

@@ -9,6 +9,7 @@ import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
+import io.spirula.rgw.storage.EncryptionKeys;
 import io.spirula.rgw.storage.NewObjectMetadata;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.Versioning;
@@ -19,11 +20,17 @@ import java.util.concurrent.CompletableFuture;
 public final class PutObject implements S3Operation {
     private static final int MAX_KEY_BYTES = 1024;
 
+    private final EncryptionKeys keys;
+
+    public PutObject(EncryptionKeys keys) {
+        this.keys = keys;
+    }
+
     @Override
     public CompletableFuture<Response> run(RequestContext call) {
         call.requireLength();
 
-        return store(call)
+        return store(keys, call)
                 .thenApply(version -> describe(
                         ServerSideEncryption.writeContext(Response.of(200), version.attributes())
                                 .with("etag", XmlResponses.quoted(version.etag())),
@@ -32,8 +39,8 @@ public final class PutObject implements S3Operation {
     }
 
     /** Stores the body of a request as the object that the request addresses. */
-    static CompletableFuture<ObjectVersion> store(RequestContext call) {
-        return NewObjectSettings.of(call).thenCompose(object -> store(call, object));
+    static CompletableFuture<ObjectVersion> store(EncryptionKeys keys, RequestContext call) {
+        return NewObjectSettings.of(keys, call).thenCompose(object -> store(call, object));
     }
 
     private static CompletableFuture<ObjectVersion> store(RequestContext call, NewObjectSettings object) {

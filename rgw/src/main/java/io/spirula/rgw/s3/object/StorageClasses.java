@@ -29,7 +29,7 @@ public final class StorageClasses {
 
     /** Returns {@code name}. Fails with InvalidStorageClass if there is no class of this name. */
     public static String check(RequestContext call, String name) {
-        if (!exists(call.gateway().placement(), name)) {
+        if (!exists(call.placement(), name)) {
             throw S3Error.INVALID_STORAGE_CLASS.exception();
         }
         return name;

@@ -14,12 +14,14 @@ import io.spirula.rgw.replication.ReplicationConfiguration;
 import io.spirula.rgw.replication.ReplicationStatus;
 import io.spirula.rgw.replication.ReplicationTarget;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.BucketRegistry;
+import io.spirula.rgw.storage.MultisiteLink;
 import io.spirula.rgw.storage.NamedDocumentStore;
 import io.spirula.rgw.xml.XmlElement;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,17 +34,28 @@ public final class BucketReplication {
             S3Error.REPLICATION_CONFIGURATION_NOT_FOUND,
             document -> ReplicationConfiguration.parse(document, Instant.EPOCH));
 
-    private BucketReplication() {}
+    private final BucketRegistry buckets;
+    private final MultisiteLink multisite;
+    private final Function<Bucket, CompletableFuture<ReplicationStatus>> statuses;
+
+    public BucketReplication(
+            BucketRegistry buckets,
+            MultisiteLink multisite,
+            Function<Bucket, CompletableFuture<ReplicationStatus>> statuses) {
+        this.buckets = buckets;
+        this.multisite = multisite;
+        this.statuses = statuses;
+    }
 
     /** Answers PutBucketReplication. The rules read every object and write with the target's keys, like a role. */
-    public static CompletableFuture<Response> put(RequestContext call) {
+    public CompletableFuture<Response> put(RequestContext call) {
         return call.xml(ReplicationConfiguration.ROOT)
                 .thenCompose(document -> {
                     String target = ReplicationConfiguration.parse(document, Instant.EPOCH)
                             .target();
                     call.require(new Right.PassedRole(
                             new Arn("aws", "iam", "", call.caller().accountOrTenant(), "role/" + target)));
-                    return check(call.gateway(), call.settings(), call.bucket(), document);
+                    return check(buckets, call.settings(), call.bucket(), document);
                 })
                 .thenCompose(text -> store(call, 200, text));
     }
@@ -55,19 +68,17 @@ public final class BucketReplication {
      * Handles {@code GET /BUCKET?replicationStatus}, which S3 lacks: returns the state and the backlog as JSON. Only
      * users who may list the whole bucket see the keys that have failed.
      */
-    public static CompletableFuture<Response> status(RequestContext call) {
-        GatewayStorageLayer gateway = call.gateway();
+    public CompletableFuture<Response> status(RequestContext call) {
         call.bucketDocument(ReplicationConfiguration.DOCUMENT, S3Error.REPLICATION_CONFIGURATION_NOT_FOUND);
         S3Error.INVALID_REQUEST.throwUnless(
-                gateway.replication().sendsToTarget(call.bucket()),
+                multisite.callbacks().sendsToTarget(call.bucket()),
                 "Only the master zone of the bucket's zone group has the status of its replication.");
         // A parameter such as prefix would satisfy a policy that permits only a part of the listing.
         boolean showsKeys = Stream.of("prefix", "delimiter", "max-keys").noneMatch(call.query()::has)
                 && call.isAllowed(new Right.OnTarget(Action.LIST_BUCKET));
-        return ReplicationStatus.read(gateway, call.bucket()).thenApply(status -> {
+        return statuses.apply(call.bucket()).thenApply(status -> {
             Formatter out = JsonFormatter.compact().openObject("status");
-            (showsKeys ? status : status.withoutKeys())
-                    .write(out, gateway.clock().now());
+            (showsKeys ? status : status.withoutKeys()).write(out, call.clock().now());
             return Response.of(200, "application/json", Bytes.of(out.close().toString()));
         });
     }
@@ -76,12 +87,12 @@ public final class BucketReplication {
         return call.updateBucket(
                 status,
                 bucket -> ReplicationConfiguration.store(
-                        bucket, text, call.gateway().clock().steadyNow()));
+                        bucket, text, call.clock().steadyNow()));
     }
 
     /** Returns the text to store for a document. Fails with an S3Exception unless the bucket may have it. */
     public static CompletableFuture<String> check(
-            GatewayStorageLayer gateway, NamedDocumentStore settings, Bucket bucket, XmlElement document) {
+            BucketRegistry buckets, NamedDocumentStore settings, Bucket bucket, XmlElement document) {
         ReplicationConfiguration configuration = ReplicationConfiguration.parse(document, Instant.EPOCH);
 
         return ReplicationTarget.find(settings, configuration.target()).thenCompose(stored -> {
@@ -91,14 +102,14 @@ public final class BucketReplication {
                             && configuration.rules().stream()
                                     .anyMatch(rule -> Boolean.TRUE.equals(rule.versionDeletions())),
                     "DeleteReplication needs a target that an administrator has given --delete-versions.");
-            return requireOwnCopies(gateway, settings, bucket, configuration, target)
+            return requireOwnCopies(buckets, settings, bucket, configuration, target)
                     .thenApply(unused -> DOCUMENT.text(document));
         });
     }
 
     /** Fails if another bucket may send the same keys to the same place, where each would replace the other's. */
     private static CompletableFuture<Void> requireOwnCopies(
-            GatewayStorageLayer gateway,
+            BucketRegistry buckets,
             NamedDocumentStore settings,
             Bucket bucket,
             ReplicationConfiguration wanted,
@@ -108,7 +119,7 @@ public final class BucketReplication {
                     .filter(other -> other.url().equals(target.url()))
                     .map(ReplicationTarget::name)
                     .toList();
-            return gateway.buckets().each(other -> {
+            return buckets.each(other -> {
                 ReplicationConfiguration used =
                         other.id().equals(bucket.id()) ? null : ReplicationConfiguration.of(other);
                 S3Error.INVALID_ARGUMENT.throwIf(

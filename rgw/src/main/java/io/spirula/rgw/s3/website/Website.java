@@ -10,6 +10,7 @@ import io.spirula.rgw.operation.BucketXmlConfiguration;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.policy.Action;
+import io.spirula.rgw.stream.BackgroundTasks;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -28,15 +29,22 @@ public final class Website {
     private final RequestContext call;
     private final WebsiteConfiguration configuration;
     private final WebsiteObjectGetter reader;
+    private final BackgroundTasks background;
 
-    private Website(RequestContext call, WebsiteConfiguration configuration, WebsiteObjectGetter reader) {
+    private Website(
+            RequestContext call,
+            WebsiteConfiguration configuration,
+            WebsiteObjectGetter reader,
+            BackgroundTasks background) {
+        this.background = background;
         this.call = call;
         this.configuration = configuration;
         this.reader = reader;
     }
 
     /** Returns the response to a website request. S3 errors become HTML pages or the bucket's error document. */
-    public static CompletableFuture<Response> visit(RequestContext call, WebsiteObjectGetter reader) {
+    public static CompletableFuture<Response> visit(
+            RequestContext call, BackgroundTasks background, WebsiteObjectGetter reader) {
         String method = call.request().method();
         XmlElement document = call.found() == null ? null : DOCUMENT.of(call.found());
         if (call.found() == null || document == null || !method.equals("GET") && !method.equals("HEAD")) {
@@ -45,7 +53,7 @@ public final class Website {
                     : document == null ? S3Error.NO_SUCH_WEBSITE_CONFIGURATION : S3Error.METHOD_NOT_ALLOWED;
             return CompletableFuture.completedFuture(page(new S3Exception(error)));
         }
-        return new Website(call, WebsiteConfiguration.of(document), reader).visit();
+        return new Website(call, WebsiteConfiguration.of(document), reader, background).visit();
     }
 
     private CompletableFuture<Response> visit() {
@@ -107,11 +115,11 @@ public final class Website {
         String task = "read the error document of bucket " + call.bucket().name();
         return read(key).handle((response, failure) -> {
             if (failure == null) {
-                call.gateway().background().succeeded(task);
+                background.succeeded(task);
                 return new Response(error.error().status(), response.headers(), response.body(), response.length());
             }
             if (!(Futures.cause(failure) instanceof S3Exception)) {
-                call.gateway().background().failed(task, failure);
+                background.failed(task, failure);
             }
             return page(error);
         });

@@ -5,7 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreRepair;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  */
 record CopyRecovery(
         RadosMetadataCopy.Driver driver, RootTable root, CopyJournal journal, CopyPools pools, boolean isForced) {
-    private static final String ROOT = GatewayStorageLayer.ROOT;
+    private static final String ROOT = GatewayMetadata.ROOT;
     private static final String GIVE_UP =
             "run " + RootTable.DISCARD + ", and 'radosgw-admin metadata restore' with a backup";
 

@@ -2,7 +2,7 @@ package io.spirula.rgw.store.file;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.store.repair.KeyValueSalvager.LostKeyRange;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.store.TableSection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * no copy.
  */
 final class RootTableMirror {
-    static final TableKeys ROOT = new TableKeys(GatewayStorageLayer.ROOT);
+    static final TableKeys ROOT = new TableKeys(GatewayMetadata.ROOT);
 
     private static final Bytes PREFIX = Bytes.zeros(1);
     private static final Bytes FIRST = prefixed(ROOT.table());

@@ -15,7 +15,7 @@ import io.spirula.librados.AsyncRados;
 import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosEnvironment;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.CacheInvalidationChannel;
 import io.spirula.rgw.store.GatewayStore;
@@ -102,7 +102,7 @@ public final class RadosStore implements GatewayStore {
                         context.random(),
                         resharder.background(),
                         RadosErrors::of),
-                shardedTable(GatewayStorageLayer.ROOT),
+                shardedTable(GatewayMetadata.ROOT),
                 control,
                 RadosCacheInvalidationChannel.OBJECT,
                 new CopyPools(
@@ -173,7 +173,7 @@ public final class RadosStore implements GatewayStore {
     public CompletableFuture<Void> createTable(String name) {
         StoreNameValidator.check(name);
         RadosTableLifecycle table = new RadosTableLifecycle(objects(name), name);
-        return context.call(() -> name.equals(GatewayStorageLayer.ROOT)
+        return context.call(() -> name.equals(GatewayMetadata.ROOT)
                 ? metadataCopy
                         .requireOriginal()
                         .thenCompose(v -> upgrade.requireNoOldGateway())
@@ -194,7 +194,7 @@ public final class RadosStore implements GatewayStore {
     @Override
     public Table table(String name) {
         StoreNameValidator.check(name);
-        return name.equals(GatewayStorageLayer.ROOT) ? metadataCopy.table() : shardedTable(name);
+        return name.equals(GatewayMetadata.ROOT) ? metadataCopy.table() : shardedTable(name);
     }
 
     @Override

@@ -9,7 +9,7 @@ import io.spirula.common.stream.FutureFailures;
 import io.spirula.common.stream.LoopStep;
 import io.spirula.librados.ListedObject;
 import io.spirula.librados.ObjectCursor;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.store.CacheInvalidationChannel;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.format.FormatRecord;
@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
  * once. The record comes last, so the next gateway completes what a crash has interrupted.
  */
 final class RadosStoreUpgrade {
-    private static final Bytes ROOT = ShardMap.firstObject(GatewayStorageLayer.ROOT);
+    private static final Bytes ROOT = ShardMap.firstObject(GatewayMetadata.ROOT);
     private static final int SAMPLED_SHARDS = 32;
 
     private final FormatRecord record;
@@ -121,8 +121,8 @@ final class RadosStoreUpgrade {
                 : fence(ROOT)
                         // An old gateway that has started just before the mark must not serve from its cache.
                         .thenCompose(x -> wasEmpty ? CompletableFuture.allOf() : notices.send(Bytes.EMPTY))
-                        .thenCompose(x ->
-                                meta.names(name -> name.startsWith(ShardMap.objectPrefix(GatewayStorageLayer.ROOT))))
+                        .thenCompose(
+                                x -> meta.names(name -> name.startsWith(ShardMap.objectPrefix(GatewayMetadata.ROOT))))
                         .thenCompose(others -> AsyncLoop.each(
                                 others,
                                 shard -> fence(shard)

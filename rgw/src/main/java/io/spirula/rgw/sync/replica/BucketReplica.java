@@ -10,9 +10,11 @@ import io.spirula.rgw.message.VersionReplacedException;
 import io.spirula.rgw.replication.ReplicationMark;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketIndexEntry;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.MultisiteCallbacks;
 import io.spirula.rgw.storage.ObjectChangeObserver;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.CellAddress;
@@ -44,7 +46,9 @@ public final class BucketReplica implements MultisiteCallbacks.SyncLogWriter {
     private static final int PAGE = 1000;
     private static final int PARALLEL = 32;
 
-    private final GatewayStorageLayer gateway;
+    private final GatewayMetadata metadata;
+    private final ObjectStorage storage;
+    private final IdGenerator ids;
     private final Bucket bucket;
     private final ReplicationTargets targets;
     private final Table table;
@@ -53,11 +57,18 @@ public final class BucketReplica implements MultisiteCallbacks.SyncLogWriter {
     public record IndexSectionPage<T>(
             List<T> entries, @Nullable ScanPosition next) {}
 
-    public BucketReplica(GatewayStorageLayer gateway, Bucket bucket, ReplicationTargets targets) {
-        this.gateway = gateway;
+    public BucketReplica(
+            GatewayMetadata metadata,
+            ObjectStorage storage,
+            IdGenerator ids,
+            Bucket bucket,
+            ReplicationTargets targets) {
+        this.metadata = metadata;
+        this.storage = storage;
+        this.ids = ids;
         this.bucket = bucket;
         this.targets = targets;
-        this.table = gateway.index(bucket);
+        this.table = storage.index(bucket);
     }
 
     String bucketId() {
@@ -72,7 +83,7 @@ public final class BucketReplica implements MultisiteCallbacks.SyncLogWriter {
 
     @Override
     public ObjectVersion stamp(ObjectVersion before, ObjectVersion after) {
-        return MetadataEditTimestamps.stamp(before, after, gateway.clock().now());
+        return MetadataEditTimestamps.stamp(before, after, ids.clock().now());
     }
 
     @Override
@@ -92,7 +103,7 @@ public final class BucketReplica implements MultisiteCallbacks.SyncLogWriter {
     Runnable record(ReplicatedVersionState item, boolean isEdit, String origin, RowCompareAndSet change) {
         CellAddress removal = ReplicatedVersionState.removalCell(item.id());
         if (item.version() == null) {
-            change.put(removal, item.toRemoval(gateway.clock().now()));
+            change.put(removal, item.toRemoval(ids.clock().now()));
         } else if (change.expected().getOrDefault(removal, Optional.empty()).isPresent()) {
             change.remove(removal);
         }
@@ -102,18 +113,17 @@ public final class BucketReplica implements MultisiteCallbacks.SyncLogWriter {
                 .getOrDefault(BucketIndexEntry.CELL, Optional.empty())
                 .orElse(null);
         if (row != null) {
-            Bytes nonce = Bytes.ofHex(gateway.uniqueName().substring(16));
+            Bytes nonce = Bytes.ofHex(ids.unique().substring(16));
             change.put(BucketIndexEntry.CELL, Bytes.concat(List.of(row, nonce)));
         }
         List<SyncLogEntry> marks = new ArrayList<>();
-        targets.zones(bucket, item.key(), origin)
-                .forEach(zone -> marks.add(SyncLogEntry.of(item, isEdit, zone, gateway)));
+        targets.zones(bucket, item.key(), origin).forEach(zone -> marks.add(SyncLogEntry.of(item, isEdit, zone, ids)));
         BucketIndexEntry rest = item.version() != null ? null : BucketIndexEntry.of(row);
         if (rest != null && rest.current().order().compareTo(item.order()) > 0) {
             // An older version becomes the current one. A full sync that has passed the current ones would miss it.
             ReplicatedVersionState uncovered = ReplicatedVersionState.of(item.key(), rest.current());
             targets.zones(bucket, item.key(), "")
-                    .forEach(zone -> marks.add(SyncLogEntry.of(uncovered, true, zone, gateway)));
+                    .forEach(zone -> marks.add(SyncLogEntry.of(uncovered, true, zone, ids)));
         }
         marks.forEach(mark -> mark.addTo(change));
         return () -> marks.forEach(mark -> targets.marked(bucket, mark));
@@ -143,7 +153,7 @@ public final class BucketReplica implements MultisiteCallbacks.SyncLogWriter {
                                 item == null ? null : new VersionTransfer(item, Bytes.EMPTY, 0, List.of()));
                     }
                     if (item.version().content().slot() != null) {
-                        return gateway.objects(bucket)
+                        return storage.objects(bucket)
                                 .smallBody(key, item.version())
                                 .thenCompose(body -> shipment(item, body, first, List.of()))
                                 .exceptionallyCompose(FutureFailures.on(
@@ -161,7 +171,7 @@ public final class BucketReplica implements MultisiteCallbacks.SyncLogWriter {
                             boolean withParts = first == 0 && maxBytes >= BlobStore.PIECE_BYTES;
                             return shipment(item, withParts ? stored.body() : Bytes.EMPTY, first, reads);
                         }
-                        reads.add(gateway.store()
+                        reads.add(storage.store()
                                 .blobs(piece.blob().place())
                                 .read(piece.blob().id(), piece.index(), 0, piece.length())
                                 .thenApply(data -> Bytes.wrap(data.toArray())));
@@ -188,7 +198,7 @@ public final class BucketReplica implements MultisiteCallbacks.SyncLogWriter {
      * @return the number of the next piece that is needed, or {@link #COMPLETE}
      */
     public CompletableFuture<Long> merge(VersionTransfer shipment, String origin) {
-        return new IncomingVersionMerge(gateway, this, table, shipment, origin).run();
+        return new IncomingVersionMerge(metadata.keyRing(), storage, ids, this, table, shipment, origin).run();
     }
 
     /**
@@ -237,7 +247,7 @@ public final class BucketReplica implements MultisiteCallbacks.SyncLogWriter {
 
     /** Adds a mark for the bucket's replication target to a change that another zone has sent. */
     void markForTarget(ObjectChangeObserver.ObjectChangeKind kind, ObjectVersion version, RowCompareAndSet change) {
-        gateway.replication().markForTarget(gateway, bucket, kind, version, change);
+        metadata.multisite().callbacks().markForTarget(ids, bucket, kind, version, change);
     }
 
     private <T> CompletableFuture<IndexSectionPage<T>> page(ScanPosition from, Function<Table.Entry, T> decode) {
@@ -266,7 +276,7 @@ public final class BucketReplica implements MultisiteCallbacks.SyncLogWriter {
 
     /** Adds a sync log entry that sends a version to a zone that lacks it. */
     public CompletableFuture<Void> mark(ReplicatedVersionState item, String zone) {
-        SyncLogEntry mark = SyncLogEntry.of(item, false, zone, gateway);
+        SyncLogEntry mark = SyncLogEntry.of(item, false, zone, ids);
         RowCompareAndSet change = new RowCompareAndSet(item.key());
         mark.addTo(change);
         return table.commit(change).thenRun(() -> targets.marked(bucket, mark));

@@ -8,11 +8,13 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.AttemptOutcome;
 import io.spirula.rgw.backtrace.BlobOwner;
+import io.spirula.rgw.keyring.KeyRing;
 import io.spirula.rgw.storage.BlobRef;
 import io.spirula.rgw.storage.BucketIndexEntry;
 import io.spirula.rgw.storage.GarbageEntry;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.ObjectChangeObserver;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.UploadedPart;
 import io.spirula.rgw.storage.WrappedDataKey;
@@ -43,7 +45,9 @@ final class IncomingVersionMerge {
     /** The time after which the pieces of a transfer without progress are removed. */
     private static final Duration LONGEST_PAUSE = Duration.ofDays(3);
 
-    private final GatewayStorageLayer gateway;
+    private final KeyRing keyRing;
+    private final ObjectStorage storage;
+    private final IdGenerator ids;
     private final BucketReplica replica;
     private final Table table;
     private final VersionTransfer shipment;
@@ -52,8 +56,16 @@ final class IncomingVersionMerge {
     private final CellAddress transfer;
 
     IncomingVersionMerge(
-            GatewayStorageLayer gateway, BucketReplica replica, Table table, VersionTransfer shipment, String origin) {
-        this.gateway = gateway;
+            KeyRing keyRing,
+            ObjectStorage storage,
+            IdGenerator ids,
+            BucketReplica replica,
+            Table table,
+            VersionTransfer shipment,
+            String origin) {
+        this.keyRing = keyRing;
+        this.storage = storage;
+        this.ids = ids;
         this.replica = replica;
         this.table = table;
         this.shipment = shipment;
@@ -94,7 +106,7 @@ final class IncomingVersionMerge {
     private CompletableFuture<Void> admit(ObjectVersion version) {
         return version.deleteMarker()
                 ? CompletableFuture.allOf()
-                : gateway.awaitPackRoom(version.storageClass()).thenAccept(hasRoom -> {
+                : storage.packAdmission().awaitRoom(version.storageClass()).thenAccept(hasRoom -> {
                     if (!hasRoom) {
                         throw new StoreException("too many small objects wait for the data pool");
                     }
@@ -127,15 +139,12 @@ final class IncomingVersionMerge {
         if (lacksParts) {
             return completedFuture(AttemptOutcome.done(0L));
         }
-        String place = gateway.placement().place(version.storageClass());
+        String place = storage.pools().placement().place(version.storageClass());
         List<BlobRef> blobs = VersionTransfer.blobs(version, shipment.body()).stream()
                 .map(blob -> new BlobRef(
-                        place,
-                        BlobOwner.idPrefix(replica.bucketId()) + gateway.uniqueName(),
-                        blob.length(),
-                        blob.pieceBytes()))
+                        place, BlobOwner.idPrefix(replica.bucketId()) + ids.unique(), blob.length(), blob.pieceBytes()))
                 .toList();
-        GarbageEntry fresh = new GarbageEntry(gateway.clock().steadyNow().plus(LONGEST_PAUSE), blobs, 0);
+        GarbageEntry fresh = new GarbageEntry(ids.clock().steadyNow().plus(LONGEST_PAUSE), blobs, 0);
         Bytes value = GarbageEntry.CODEC.toBytes(fresh);
         RowCompareAndSet change = new RowCompareAndSet(offered.key()).replace(transfer, listed, value);
         if (begun != null) { // The collector has ended an earlier transfer, and may not have removed its blobs yet.
@@ -164,7 +173,7 @@ final class IncomingVersionMerge {
             }
             BlobRef blob = piece.blob();
             writes.add(blob.owner(replica.bucketId(), offered.key())
-                    .write(gateway.store().blobs(blob.place()), blob.id(), piece.index(), data));
+                    .write(storage.store().blobs(blob.place()), blob.id(), piece.index(), data));
         }
         return CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new)).thenCompose(x -> {
             if (!missing.hasNext() && !lacksParts) {
@@ -174,7 +183,7 @@ final class IncomingVersionMerge {
                 return completedFuture(AttemptOutcome.done(received));
             }
             GarbageEntry progress =
-                    new GarbageEntry(gateway.clock().steadyNow().plus(LONGEST_PAUSE), begun.blobs(), received);
+                    new GarbageEntry(ids.clock().steadyNow().plus(LONGEST_PAUSE), begun.blobs(), received);
             return table.commit(new RowCompareAndSet(offered.key())
                             .replace(transfer, listed, GarbageEntry.CODEC.toBytes(progress)))
                     .thenApply(held -> AttemptOutcome.doneIf(held, received));
@@ -203,7 +212,7 @@ final class IncomingVersionMerge {
             ObjectVersion sent = next.version(); // It may have left its zone before a rotation.
             ObjectVersion version = sent == null
                     ? null
-                    : WrappedDataKey.rewrapped(sent, gateway.keyRing().store().known());
+                    : WrappedDataKey.rewrapped(sent, keyRing.store().known());
             BucketIndexEntry row = version == null ? rest : BucketIndexEntry.withVersion(rest, version, change);
             change.set(BucketIndexEntry.CELL, row == null ? null : row.toBytes());
             if (!body.isEmpty()) {
@@ -243,8 +252,8 @@ final class IncomingVersionMerge {
 
     private void discard(List<BlobRef> blobs, RowCompareAndSet change) {
         if (!blobs.isEmpty()) {
-            GarbageEntry garbage = new GarbageEntry(gateway.clock().steadyNow().plus(gateway.garbageDelay()), blobs);
-            change.put(GarbageEntry.cell(gateway.uniqueName()), GarbageEntry.CODEC.toBytes(garbage));
+            GarbageEntry garbage = new GarbageEntry(ids.clock().steadyNow().plus(storage.garbageDelay()), blobs);
+            change.put(GarbageEntry.cell(ids.unique()), GarbageEntry.CODEC.toBytes(garbage));
         }
     }
 

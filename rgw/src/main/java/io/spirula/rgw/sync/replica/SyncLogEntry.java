@@ -3,7 +3,7 @@ package io.spirula.rgw.sync.replica;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
@@ -32,14 +32,14 @@ public record SyncLogEntry(
         REMOVED
     }
 
-    static SyncLogEntry of(ReplicatedVersionState item, boolean isEdit, String zone, GatewayStorageLayer gateway) {
+    static SyncLogEntry of(ReplicatedVersionState item, boolean isEdit, String zone, IdGenerator ids) {
         ObjectVersion version = item.version();
         return new SyncLogEntry(
                 item.key(),
                 zone,
                 item.id(),
-                gateway.uniqueName().substring(16),
-                gateway.clock().now(),
+                ids.unique().substring(16),
+                ids.clock().now(),
                 version == null ? ChangeKind.REMOVED : isEdit ? ChangeKind.EDITED : ChangeKind.WRITTEN,
                 item.order(),
                 version == null || isEdit ? 0 : version.size());

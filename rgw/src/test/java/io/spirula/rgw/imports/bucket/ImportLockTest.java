@@ -44,7 +44,13 @@ class ImportLockTest implements Clock {
                     new AwsRequestSigner(new AwsCredentials("A", "S"), "", "s3"),
                     Duration.ZERO,
                     true),
-            gateway,
+            gateway.metadata(),
+            gateway.storage(),
+            gateway.keys(),
+            gateway.ids(),
+            () -> {
+                throw new AssertionError("a lock imports no configuration");
+            },
             reactor,
             Runnable::run,
             new S3Import.Options(new User("anna", "Anna"), "", 1, S3Import.TagCheck.LISTING, false, false));

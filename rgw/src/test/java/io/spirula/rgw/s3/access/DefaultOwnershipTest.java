@@ -88,7 +88,9 @@ class DefaultOwnershipTest {
     void aStoreWithoutARootGivesUploadersTheirObjectsOnlyByChoice(boolean isChosen, int status) {
         S3Fixture cluster = new S3Fixture();
         if (isChosen) {
-            DefaultOwnership.UPLOADER.storeEverywhere(cluster.gateway).join();
+            DefaultOwnership.UPLOADER
+                    .storeEverywhere(cluster.gateway.buckets(), cluster.gateway.settings())
+                    .join();
         }
         cluster.send("PUT", "/bkt", "x-amz-acl", "public-read-write");
         cluster.sendAs("bob", "PUT", "/bkt/o", "text");

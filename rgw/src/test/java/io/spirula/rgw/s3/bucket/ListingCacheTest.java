@@ -160,7 +160,7 @@ class ListingCacheTest {
             ObjectListing.Query range = new ObjectListing.Query(Bytes.of(prefix), Bytes.EMPTY, Bytes.EMPTY, null, 2);
             ListingPage.PageKey selection =
                     new ListingPage.PageKey(bucket.id(), range, new ListingKeyEncoding(false), false);
-            cache.find(selection, s3.gateway.objects(bucket), s3.gateway.users())
+            cache.find(selection, s3.gateway.storage().objects(bucket), s3.gateway.users())
                     .join();
         }
 

@@ -150,7 +150,10 @@ class ObjectLockTest {
         assertThat(retain("/bucket/a?versionId=null", "COMPLIANCE", "2030-01-01T00:00:00Z"))
                 .isEqualTo(200);
         NewObjectMetadata draft = new NewObjectMetadata("alice", "STANDARD", 3, Bytes.EMPTY, Map.of(), Map::of);
-        assertThat(s3.gateway.objects(before).put(Bytes.of("a"), draft, ByteSource.of(Bytes.of("new")), current -> {}))
+        assertThat(s3.gateway
+                        .storage()
+                        .objects(before)
+                        .put(Bytes.of("a"), draft, ByteSource.of(Bytes.of("new")), current -> {}))
                 .failsWithin(Duration.ZERO)
                 .withThrowableThat()
                 .withMessageContaining("Another request");

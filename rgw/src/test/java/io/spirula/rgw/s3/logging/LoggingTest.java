@@ -189,7 +189,13 @@ class LoggingTest {
         assertThat(logObjects()).isEmpty();
 
         s3.now = s3.now.plus(Duration.ofMinutes(10));
-        rollAll(new LogObjectWriter(s3.gateway, new Authorizer()));
+        rollAll(new LogObjectWriter(
+                s3.gateway.metadata(),
+                s3.gateway.storage(),
+                s3.gateway.keys(),
+                s3.gateway.ids(),
+                s3.gateway.background(),
+                new Authorizer()));
 
         assertThat(s3.send("GET", "/logs/" + logObjects().getFirst()).body()).contains("REST.PUT.OBJECT a");
     }
@@ -215,7 +221,13 @@ class LoggingTest {
         s3.send("PUT", "/source/b");
 
         s3.now = s3.now.plus(Duration.ofMinutes(10));
-        rollAll(new LogObjectWriter(s3.gateway, new Authorizer()));
+        rollAll(new LogObjectWriter(
+                s3.gateway.metadata(),
+                s3.gateway.storage(),
+                s3.gateway.keys(),
+                s3.gateway.ids(),
+                s3.gateway.background(),
+                new Authorizer()));
 
         assertThat(logObjects()).hasSize(1);
     }
@@ -293,7 +305,13 @@ class LoggingTest {
         configure("<ObjectRollTime>60</ObjectRollTime><TargetObjectKeyFormat><PartitionedPrefix>"
                 + "<PartitionDateSource>EventTime</PartitionDateSource></PartitionedPrefix></TargetObjectKeyFormat>");
         s3.sendAs("alice", "PUT", "/source/a", "data");
-        LogObjectWriter objects = new LogObjectWriter(s3.gateway, new Authorizer());
+        LogObjectWriter objects = new LogObjectWriter(
+                s3.gateway.metadata(),
+                s3.gateway.storage(),
+                s3.gateway.keys(),
+                s3.gateway.ids(),
+                s3.gateway.background(),
+                new Authorizer());
         s3.now = s3.now.plus(Duration.ofSeconds(59));
         rollAll(objects);
         assertThat(logObjects()).isEmpty();
@@ -342,7 +360,14 @@ class LoggingTest {
         configure("");
         allow("other");
 
-        var rolled = new LogObjectWriter(s3.gateway, new Authorizer()).rollAll(s3.reactor);
+        var rolled = new LogObjectWriter(
+                        s3.gateway.metadata(),
+                        s3.gateway.storage(),
+                        s3.gateway.keys(),
+                        s3.gateway.ids(),
+                        s3.gateway.background(),
+                        new Authorizer())
+                .rollAll(s3.reactor);
 
         assertThat(rolled).isNotDone();
         s3.reactor.runUntil(Duration.ZERO, rolled::isDone);
@@ -354,7 +379,13 @@ class LoggingTest {
         s3.send("DELETE", "/logs");
         var log = new RecordedLog(BackgroundTasks.class);
         try (log) {
-            LogObjectWriter objects = new LogObjectWriter(s3.gateway, new Authorizer());
+            LogObjectWriter objects = new LogObjectWriter(
+                    s3.gateway.metadata(),
+                    s3.gateway.storage(),
+                    s3.gateway.keys(),
+                    s3.gateway.ids(),
+                    s3.gateway.background(),
+                    new Authorizer());
             rollAll(objects);
             rollAll(objects);
             s3.send("PUT", "/logs");

@@ -206,7 +206,7 @@ class CopyTest {
                 "x-amz-meta-a",
                 "b");
         assertThat(s3.slow.places).isEmpty();
-        s3.gateway.garbageCollector().collect(true).join();
+        s3.gateway.storage().garbageCollector().collect(true).join();
         S3Fixture.Answer read = s3.send("GET", "/bucket/copy");
         assertThat(read.headers().get("x-amz-meta-a")).isEqualTo("b");
         assertThat(read.body()).isEqualTo(DATA);

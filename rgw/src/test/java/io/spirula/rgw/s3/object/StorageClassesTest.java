@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.storage.BucketObjects;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.store.StorageClassPlacement;
 import java.util.List;
@@ -30,11 +30,7 @@ class StorageClassesTest {
     private S3Fixture withPool(String storageClass, @Nullable String before, @Nullable String after) {
         assertThat(first.gateway
                         .settings()
-                        .replace(
-                                GatewayStorageLayer.GLOBAL,
-                                StorageClassPlacement.SETTING + storageClass,
-                                before,
-                                after))
+                        .replace(GatewayMetadata.GLOBAL, StorageClassPlacement.SETTING + storageClass, before, after))
                 .isCompletedWithValue(true);
         return new S3Fixture(first);
     }
@@ -50,8 +46,9 @@ class StorageClassesTest {
                 .required("UploadId");
         s3.sendAs("alice", "PUT", "/bucket/b?partNumber=1&uploadId=" + id, DATA);
         s3.sendAs("alice", "PUT", "/bucket/c", DATA);
-        BucketObjects objects =
-                s3.gateway.objects(s3.gateway.buckets().find("", "bucket").join());
+        BucketObjects objects = s3.gateway
+                .storage()
+                .objects(s3.gateway.buckets().find("", "bucket").join());
         objects.transition(Bytes.of("c"), objects.find(Bytes.of("c"), null).join(), "COLD")
                 .join();
 
@@ -74,8 +71,9 @@ class StorageClassesTest {
                     + "</ETag></Part></CompleteMultipartUpload>";
             assertThat(first.sendAs("alice", "POST", upload, parts).status()).isEqualTo(200);
         }
-        BucketObjects objects =
-                first.gateway.objects(first.gateway.buckets().find("", "bucket").join());
+        BucketObjects objects = first.gateway
+                .storage()
+                .objects(first.gateway.buckets().find("", "bucket").join());
         Bytes key = Bytes.of("a");
         ObjectVersion outdated = objects.findWithData(key, null).join();
         for (String storageClass : List.of("GLACIER", outdated.storageClass())) {
@@ -85,7 +83,7 @@ class StorageClassesTest {
 
         assertThat(objects.transition(key, outdated, "GLACIER")).isCompletedExceptionally();
 
-        first.gateway.garbageCollector().collect(true).join();
+        first.gateway.storage().garbageCollector().collect(true).join();
         assertThat(first.send("GET", "/bucket/a").body()).isEqualTo(DATA);
     }
 

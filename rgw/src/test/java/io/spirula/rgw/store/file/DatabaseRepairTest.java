@@ -19,6 +19,7 @@ import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketIndexEntry;
 import io.spirula.rgw.storage.BucketObjects;
 import io.spirula.rgw.storage.BucketRegistry;
+import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.MultipartUpload;
 import io.spirula.rgw.storage.MultipartUploads;
@@ -98,7 +99,7 @@ class DatabaseRepairTest {
         }
 
         BucketObjects objects() {
-            return layer.objects(bucket());
+            return layer.storage().objects(bucket());
         }
 
         void put(List<Integer> numbers, int round) {
@@ -634,7 +635,7 @@ class DatabaseRepairTest {
         spoil(file, content.indexOf(MARK));
         spoil(file, content.lastIndexOf(MARK));
         try (FileStore store = FileStore.open(directory, REACTOR, false)) {
-            var buckets = store.table(GatewayStorageLayer.ROOT);
+            var buckets = store.table(GatewayMetadata.ROOT);
             assertThatThrownBy(() ->
                             get(() -> buckets.read(BucketRegistry.row(), List.of(BucketRegistry.cell("", "bucket")))))
                     .hasMessageContaining("is damaged");
@@ -649,7 +650,7 @@ class DatabaseRepairTest {
         Path file = newest(".sst");
         Bytes key = Bytes.of("imported");
         try (Gateway gateway = Gateway.open(directory)) {
-            Table index = gateway.layer.index(gateway.bucket());
+            Table index = gateway.layer.storage().index(gateway.bucket());
             for (String id : List.of("1", "2")) {
                 BucketObjects objects = gateway.objects()
                         .importing(new BucketObjects.Origin(id.repeat(32), false, false, Instant.EPOCH));

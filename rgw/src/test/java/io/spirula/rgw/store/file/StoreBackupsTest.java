@@ -65,7 +65,8 @@ class StoreBackupsTest {
         }
 
         BucketObjects objects() {
-            return layer.objects(requireNonNull(get(() -> layer.buckets().find("", "bucket"))));
+            return layer.storage()
+                    .objects(requireNonNull(get(() -> layer.buckets().find("", "bucket"))));
         }
 
         void put(String key, Bytes data) {
@@ -95,7 +96,7 @@ class StoreBackupsTest {
         }
 
         void collectGarbage() {
-            get(() -> layer.garbageCollector().collect(true));
+            get(() -> layer.storage().garbageCollector().collect(true));
         }
 
         /** Returns the data of those keys that exist. */

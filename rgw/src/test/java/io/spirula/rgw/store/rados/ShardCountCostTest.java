@@ -15,6 +15,7 @@ import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.packer.PackMaintenance;
 import io.spirula.rgw.repair.DamagedIndexMonitor;
 import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.NewObjectMetadata;
 import io.spirula.rgw.storage.ObjectListing;
@@ -73,8 +74,7 @@ class ShardCountCostTest {
             Gateway driver = new Gateway(new Random(random.nextLong()), RadosStoreSettings.DEFAULT);
             drivers.add(driver);
             InvocationHandler handler = (proxy, method, args) -> switch (method.getName()) {
-                case "table" ->
-                    args[0].equals(GatewayStorageLayer.ROOT) ? rest.table(GatewayStorageLayer.ROOT) : driver.table;
+                case "table" -> args[0].equals(GatewayMetadata.ROOT) ? rest.table(GatewayMetadata.ROOT) : driver.table;
                 case "repair" -> Optional.of(driver.repair);
                 default -> method.invoke(rest, args);
             };
@@ -102,7 +102,7 @@ class ShardCountCostTest {
                     new NewObjectMetadata(bucket.owner(), "STANDARD", 1, Bytes.EMPTY, Map.of(), Map::of);
             for (int i = 0; i < count; i++) {
                 Bytes key = Bytes.of(row(random.nextInt(shards)).utf8() + random.nextLong());
-                get(gateway.objects(bucket).put(key, draft, ByteSource.of(Bytes.of("x")), present -> {}));
+                get(gateway.storage().objects(bucket).put(key, draft, ByteSource.of(Bytes.of("x")), present -> {}));
             }
         }
 
@@ -117,7 +117,8 @@ class ShardCountCostTest {
         Map<String, Integer> costs() {
             GatewayStorageLayer first = newGateway();
             Bucket bucket = create(first, 1_000_000);
-            get(first.objects(bucket)
+            get(first.storage()
+                    .objects(bucket)
                     .uploads()
                     .start(row(30), new NewObjectMetadata("", "STANDARD", 0, Bytes.EMPTY, Map.of(), Map::of), ""));
             for (String kind : List.of("warm", "fresh")) {
@@ -133,7 +134,11 @@ class ShardCountCostTest {
                                 .isEqualTo(kind.equals("warm") ? 300 : 600));
                 measure(kind + " Admin API", () -> {
                     var out = JsonFormatter.compact();
-                    get(new BucketAdmin(gateway.get()).recentStatistics(bucket, out));
+                    get(new BucketAdmin(
+                                    gateway.get().metadata(),
+                                    gateway.get().storage(),
+                                    gateway.get().ids())
+                            .recentStatistics(bucket, out));
                     long objects = get(gateway.get().buckets().recentUsage(new User("anna", "")))
                             .objects();
                     assertThat(out.toString()).contains("\"num_objects\":" + objects);
@@ -142,6 +147,7 @@ class ShardCountCostTest {
                     measure(
                             kind + " uploads " + prefix,
                             () -> assertThat(get(gateway.get()
+                                                    .storage()
                                                     .objects(bucket)
                                                     .uploads()
                                                     .list(ObjectListing.Query.first(Bytes.of(prefix), 1000)))
@@ -149,19 +155,27 @@ class ShardCountCostTest {
                                     .hasSize(1));
                 }
             }
-            new DamagedIndexMonitor(first, drivers.getFirst().repair, reactor).start();
+            new DamagedIndexMonitor(
+                            first.metadata(),
+                            first.storage(),
+                            first.ids(),
+                            first.background(),
+                            first.storeErrors(),
+                            drivers.getFirst().repair,
+                            reactor)
+                    .start();
             List.of(1, 2, 3).forEach(hour -> measure("idle hour " + hour, () -> idleForAnHour(first, bucket)));
             assertThat(first.backgroundFailures()).isZero();
             return costs;
         }
 
         private void idleForAnHour(GatewayStorageLayer gateway, Bucket bucket) {
-            get(gateway.garbageCollector().collectKnown());
+            get(gateway.storage().garbageCollector().collectKnown());
             for (int minute = 0; minute < 60; minute++) {
-                get(gateway.changeLog(bucket).list(Bytes.EMPTY, "", 1));
-                get(gateway.changeLog(bucket).listOfKey(Bytes.of("/"), "", 1));
-                get(gateway.index(bucket).scanSparse(ScanPosition.start(TableSection.PENDING), 1));
-                get(new PackMaintenance(gateway).run());
+                get(gateway.storage().changeLog(bucket).list(Bytes.EMPTY, "", 1));
+                get(gateway.storage().changeLog(bucket).listOfKey(Bytes.of("/"), "", 1));
+                get(gateway.storage().index(bucket).scanSparse(ScanPosition.start(TableSection.PENDING), 1));
+                get(new PackMaintenance(gateway.buckets(), gateway.storage(), gateway.ids()).run());
                 reactor.advance(Duration.ofMinutes(1));
             }
         }
