@@ -44,7 +44,7 @@ public record AllowedNotificationEndpoints(
      * @throws ConfigException if one of the two options is malformed
      */
     static AllowedNotificationEndpoints parse(String networks, String kafkaBrokers) {
-        List<String> brokers = RgwMain.words(kafkaBrokers);
+        List<String> brokers = GatewaySettings.words(kafkaBrokers);
         return new AllowedNotificationEndpoints(
                 GatewaySettings.networks(RGW_NOTIFICATION_ALLOWED_NETWORKS, networks),
                 brokers.equals(List.of("*"))

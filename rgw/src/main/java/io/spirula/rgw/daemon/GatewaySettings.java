@@ -50,7 +50,9 @@ import io.spirula.rgw.sync.SyncLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -124,12 +126,12 @@ public record GatewaySettings(
 
     static GatewaySettings of(Config config, boolean standalone, @Nullable Consumer<String> opsLog) {
         List<String> domains = new ArrayList<>(standalone ? LOCAL.domains : List.of());
-        domains.addAll(RgwMain.words(config.get(RGW_DNS_NAME)));
+        domains.addAll(words(config.get(RGW_DNS_NAME)));
         String apis = config.get(RGW_ENABLE_APIS);
         String disabling = config.get(RGW_HEALTHCHECK_DISABLING_PATH);
         return new GatewaySettings(
                 domains,
-                RgwMain.words(config.get(RGW_DNS_S3WEBSITE_NAME)),
+                words(config.get(RGW_DNS_S3WEBSITE_NAME)),
                 config.get(RGW_GC_OBJ_MIN_WAIT),
                 config.get(RGW_GC_PROCESSOR_PERIOD),
                 EncryptionSettings.of(config),
@@ -140,8 +142,8 @@ public record GatewaySettings(
                         config.get(RGW_ADMIN_ENTRY),
                         UserDefaults.of(config),
                         proxyHeaders(config),
-                        GatewayApi.named(RgwMain.words(apis.replace(';', ','))),
-                        RgwMain.words(config.get(RGW_CORS_DEFAULT_ORIGINS)),
+                        GatewayApi.named(words(apis.replace(';', ','))),
+                        words(config.get(RGW_CORS_DEFAULT_ORIGINS)),
                         opsLog,
                         webIdentity(config)),
                 new SyncLimits(
@@ -206,5 +208,12 @@ public record GatewaySettings(
     /** Parses the value of an option that lists networks. */
     static List<IpNetwork> networks(Setting<String> option, String value) {
         return ConfigValueParser.parse(option.name(), value, Networks::list);
+    }
+
+    /** Returns the words of an option that is a list. */
+    static List<String> words(String value) {
+        return Arrays.stream(value.toLowerCase(Locale.ROOT).split("[\\s,]+"))
+                .filter(w -> !w.isEmpty())
+                .toList();
     }
 }
