@@ -7,8 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The limits of a subuser that stands for a service account of MinIO. Its key has the present rights of its user in S3,
- * as far as its own policy allows them too, and cannot call IAM, STS, SNS or the Admin API. Release 0.1 does not know
- * this access level, and so allows such a key nothing.
+ * as far as its own policy allows them too, and cannot call IAM, STS, SNS or the Admin API.
  *
  * @param policy the document that limits the key; null if the key has all rights of its user
  * @param expiry the end of the key's validity; null if there is none

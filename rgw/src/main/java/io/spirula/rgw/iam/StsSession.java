@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param parentKey the {@link #fingerprint} of the permanent key that has started the session or its chain; null for
  *     web identities, and in most tokens of 0.1.0
  * @param web the identity from an OpenID Connect provider; null if a signed request asked for the session
- * @param lineage null in tokens of 0.1.0, which ignores it; read it with {@link SessionLineage#of}
+ * @param lineage null in tokens of 0.1.0; read it with {@link SessionLineage#of}
  */
 public record StsSession(
         String accessKey,

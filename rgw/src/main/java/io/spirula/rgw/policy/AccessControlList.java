@@ -32,7 +32,7 @@ public record AccessControlList(String owner, List<Grant> grants, PrincipalBindi
         this(owner, grants, PrincipalBindings.NONE);
     }
 
-    /** Appends the bindings, if there are any, as version 2, whose end 0.1.0 skips. */
+    /** Appends the bindings, if there are any, as version 2. */
     private void encode(Encoder out) {
         String bound = bindings.toStored();
         out.struct(bound == null ? 1 : 2, 1, body -> {

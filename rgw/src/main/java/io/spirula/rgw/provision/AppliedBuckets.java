@@ -7,7 +7,7 @@ import java.util.HexFormat;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/** Stores for each bucket a digest of the declaration that was applied last. Release 0.1 ignores these documents. */
+/** Stores for each bucket a digest of the declaration that was applied last. */
 record AppliedBuckets(NamedDocumentStore settings) {
     private static final String KIND = "provisioned-bucket";
 

@@ -200,7 +200,7 @@ public final class CachedTable implements ForwardingTable {
         return expected != null && expected.isEmpty();
     }
 
-    /** Encodes a notice. An announcement appends hash codes, which gateways of version 0.1.0 ignore. */
+    /** Encodes a notice. An announcement appends hash codes. */
     private static Encoder encode(Bytes row, List<CellAddress> cells) {
         return new Encoder()
                 .bytes(row)
