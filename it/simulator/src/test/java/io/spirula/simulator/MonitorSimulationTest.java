@@ -16,9 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Simulates quorums of monitors with faults of all kinds. Runs fixed seeds and a few new ones; {@link SimulateMonitors}
  * runs thousands.
  */
-@Tag(Tier.CI)
 class MonitorSimulationTest {
-    private static final int FIXED_SEEDS = 24;
+    private static final int FIXED_SEEDS = 4;
     private static final int NEW_SEEDS = 4;
 
     static LongStream seeds() {
@@ -27,24 +26,40 @@ class MonitorSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag(Tier.CI)
     void threeMonitorsKeepAcknowledgedWrites(long seed) {
         run(seed, MonitorWorkload.Settings.DEFAULT);
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag(Tier.CI)
     void fiveMonitorsKeepAcknowledgedWrites(long seed) {
         run(seed, new MonitorWorkload.Settings(5, 3, 8));
     }
 
+    static LongStream furtherSeeds() {
+        return LongStream.rangeClosed(FIXED_SEEDS + 1, 24);
+    }
+
+    @ParameterizedTest
+    @MethodSource("furtherSeeds")
+    @Tag(Tier.Nightly.SEEDS)
+    void bothQuorumsSurviveFurtherSeeds(long seed) {
+        threeMonitorsKeepAcknowledgedWrites(seed);
+        fiveMonitorsKeepAcknowledgedWrites(seed);
+    }
+
     @ParameterizedTest
     @CsvSource({"1, 1", "2, 2", "3, 3", "3, 4", "3, 5", "5, 6", "5, 7"})
+    @Tag(Tier.CI)
     void monitorsFollowTheirNamesToNewAddresses(int monitors, long seed) {
         run(seed, new MonitorWorkload.Settings(monitors, 3, 12, 4));
     }
 
     /** A time check from an address that was not in the monitor map ended the monitor. */
     @Test
+    @Tag(Tier.CI)
     void aMessageFromAnUnknownAddressIsNotAnswered() {
         run(95, new MonitorWorkload.Settings(3, 3, 12, 4));
     }
@@ -52,6 +67,7 @@ class MonitorSimulationTest {
     /** Two monitors won the same epoch, because one message was wrongly counted as a vote. */
     @ParameterizedTest
     @ValueSource(longs = {20572, 20713})
+    @Tag(Tier.CI)
     void noEpochHasTwoLeaders(long seed) {
         run(seed, new MonitorWorkload.Settings(5, 4, 20));
     }
@@ -61,6 +77,7 @@ class MonitorSimulationTest {
      * low scores of its own links have to decay first.
      */
     @Test
+    @Tag(Tier.CI)
     void aMonitorWithMoreLinksMayBecomeTheLeaderLate() {
         run(50367, new MonitorWorkload.Settings(5, 4, 20));
     }
@@ -70,6 +87,7 @@ class MonitorSimulationTest {
      * but was empty.
      */
     @Test
+    @Tag(Tier.CI)
     void aMonitorThatCopiesAStoreDoesNotProvideOne() {
         run(51223, new MonitorWorkload.Settings(5, 4, 20));
     }
@@ -85,6 +103,7 @@ class MonitorSimulationTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void aSeedIsOneRunEventByEvent() {
         MonitorWorkload.Summary first = MonitorWorkload.run(7, MonitorWorkload.Settings.DEFAULT);
         assertThat(MonitorWorkload.run(7, MonitorWorkload.Settings.DEFAULT)).isEqualTo(first);

@@ -14,8 +14,18 @@ class StoreSimulationTest {
     @Test
     @Tag(Tier.CI)
     void theStoreSurvivesAllKindsOfFaults() {
+        runWithAllKindsOfFaults(1, 30);
+    }
+
+    @Test
+    @Tag(Tier.Nightly.SEEDS)
+    void theStoreSurvivesFurtherSeeds() {
+        runWithAllKindsOfFaults(31, 60);
+    }
+
+    private static void runWithAllKindsOfFaults(int firstSeed, int lastSeed) {
         Map<String, Integer> totals = new TreeMap<>();
-        for (int seed = 1; seed <= 60; seed++) {
+        for (int seed = firstSeed; seed <= lastSeed; seed++) {
             ObjectStoreSimulationRun.of(seed).forEach((what, times) -> totals.merge(what, times, Integer::sum));
         }
 

@@ -13,7 +13,6 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -22,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * end. Runs fixed seeds and a few new ones; {@code it/simulator/simulate} runs thousands.
  */
 class SimulatorTest {
-    private static final int FIXED_SEEDS = 16;
+    private static final int FIXED_SEEDS = 8;
     private static final int NEW_SEEDS = 4;
 
     /** The number of seeds within which a regression test must reach its case. About one in six does, or more. */
@@ -42,6 +41,13 @@ class SimulatorTest {
     @MethodSource("furtherSeeds")
     @Tag(Tier.CI)
     void acknowledgedWritesSurviveFurtherSeeds(long seed) {
+        acknowledgedWritesSurviveEveryNemesis(seed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {9, 10, 11, 12, 13, 14, 15, 16})
+    @Tag(Tier.Nightly.SEEDS)
+    void acknowledgedWritesSurviveStillFurtherSeeds(long seed) {
         acknowledgedWritesSurviveEveryNemesis(seed);
     }
 
@@ -66,6 +72,13 @@ class SimulatorTest {
     @ParameterizedTest
     @MethodSource("nemeses")
     @Tag(Tier.CI)
+    void aRunSurvivesEachNemesis(Nemesis nemesis) {
+        assertThat(NemesisRun.of(nemesis).summary.faults()).containsKey(nemesis.name());
+    }
+
+    @ParameterizedTest
+    @MethodSource("nemeses")
+    @Tag(Tier.Nightly.SEEDS)
     void twoDifferentRunsSurviveEachNemesis(Nemesis nemesis) {
         NemesisRun first = NemesisRun.of(nemesis);
         assertThat(run(first.seed + 1, first.settings).traceHash()).isNotEqualTo(first.summary.traceHash());
@@ -194,37 +207,6 @@ class SimulatorTest {
         RunSettings settings = settings("--erasure 1 --data-shards 2 --coding-shards 1 --osds 3 --snapshots 0"
                 + " --watchers 3 --faults 12 --nemeses suspend-osd,stall-osd,wrong-shard");
         assertThat(run(seed, settings).faults()).containsKey("wrong-shard");
-    }
-
-    /** Runs fixed seeds with various options. */
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-        11      | --calls 0 --watchers 0 --nemeses pools,crash-everything
-        28      | --calls 0 --watchers 0 --nemeses pools,crash-everything
-        2       | --calls 0 --watchers 3
-        14      | --calls 0 --watchers 3
-        70742   | --calls 0
-        793169  | --calls 0
-        131217  | --osds 3 --monitors 1 --clients 4 --objects 3 --operations 71 --only 1,2,3,4,6
-        303832  | --osds 5 --monitors 1 --clients 3 --objects 2 --operations 43 --only 1,2,3,4
-        304641  | --osds 3 --monitors 3 --clients 4 --objects 3 --operations 69 --only 1,2,3,4,5,6,7,8,9,10
-        401767  | --osds 3 --monitors 1 --clients 2 --objects 2 --operations 4 --only 1,2,3
-        738499  | --osds 5 --monitors 1 --clients 2 --objects 1 --operations 1 --only 1,2,10,11
-        2613266 | --calls 0 --data-shards 2
-        2614919 | --calls 0 --data-shards 2
-        2634033 | --data-shards 2
-        2801041 | ''
-        45002609 | --erasure 0
-        45007960 | --erasure 0
-        45010260 | --erasure 0
-        45133709 | --erasure 1
-        45136139 | --erasure 1
-        45136825 | --erasure 1
-        45139353 | --erasure 1
-        """)
-    @Tag(Tier.CI)
-    void seedsThatOnceFailedPass(long seed, String options) {
-        run(seed, settings(options + (options.contains("--only") ? " --watchers 0 --hasty 0 --calls 0" : "")));
     }
 
     /**

@@ -23,8 +23,10 @@ public final class Tier {
         public static final String ANSIBLE = "ansible";
         public static final String BROWSER = "browser";
         public static final String CEPH_18 = "ceph-18";
+        public static final String CLIENTS = "clients";
         public static final String CONTAINERS = "containers";
         public static final String DETERMINISM = "determinism";
+        public static final String FULL = "full";
         public static final String GUIDES = "guides";
         public static final String HOSTS = "hosts";
         public static final String IMPORTS = "imports";
@@ -35,10 +37,15 @@ public final class Tier {
         public static final String LAUNCHERS = "launchers";
         public static final String LIMITS = "limits";
         public static final String METRICS = "metrics";
+        public static final String MOVES = "moves";
+        public static final String PROGRAMS = "programs";
         public static final String QUICKSTART = "quickstart";
         public static final String RELEASE = "release";
         public static final String REPLICATION = "replication";
+        public static final String RESCUE = "rescue";
+        public static final String SEEDS = "seeds";
         public static final String SITE = "site";
+        public static final String SITES = "sites";
 
         private Nightly() {}
 

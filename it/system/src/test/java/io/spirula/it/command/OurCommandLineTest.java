@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  * invalid command lines, help, completion, formats, and the interactive mode.
  */
 @SystemTest
-@Tag(Tier.CI)
+@Tag(Tier.Nightly.PROGRAMS)
 class OurCommandLineTest {
     private static final String CEPH = VstartCluster.BIN.resolve("ceph").toString();
     private static UpstreamCluster cluster;

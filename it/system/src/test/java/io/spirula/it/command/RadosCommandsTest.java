@@ -33,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Compares Spirula's command {@code rados} with upstream Ceph's, on clusters of both kinds. */
 @SystemTest
-@Tag(Tier.CI)
 class RadosCommandsTest {
     @BeforeAll
     static void requireUpstream() {
@@ -193,6 +192,7 @@ class RadosCommandsTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void onSpirula() throws IOException {
         try (InProcessCluster cluster = InProcessCluster.builder().osds(1).start()) {
             conf = cluster.writeConf(directory).toString();
@@ -203,6 +203,7 @@ class RadosCommandsTest {
     }
 
     @Test
+    @Tag(Tier.Nightly.PROGRAMS)
     void onUpstreamCeph() throws IOException {
         try (UpstreamCluster cluster = UpstreamCluster.start()) {
             conf = cluster.conf().toString();

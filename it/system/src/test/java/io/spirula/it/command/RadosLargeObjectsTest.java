@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code rados} at the object size limit, and its {@code --striper} against that of upstream Ceph. */
 @SystemTest
-@Tag(Tier.CI)
+@Tag(Tier.Nightly.PROGRAMS)
 class RadosLargeObjectsTest {
     private static final int MIB = 1 << 20;
     /** Only the OSDs' configuration has this limit. */

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs one round of {@code it/longrun/full-cluster}. Requires root to mount small file systems. */
 @SystemTest
-@Tag(Tier.CI)
+@Tag(Tier.Nightly.FULL)
 class FullClusterRunTest {
     private static final String MODULES = "/usr/lib/python3/dist-packages/";
 

@@ -45,7 +45,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Exports the only copies of PGs from dead OSDs, and imports them into others. Clients must read all their data. */
 @SystemTest
 @SuppressWarnings("NullAway.Init") // Each test starts its own kind of cluster.
-@Tag(Tier.CI)
 class PgRescueTest {
     private static final int OBJECTS = 40;
     private static final long FAR = 100 << 20;
@@ -92,6 +91,7 @@ class PgRescueTest {
     }
 
     @Test
+    @Tag(Tier.Nightly.RESCUE)
     void aPgThatWasSplitSinceComesBackWithItsSnapshotsAndOmaps() throws IOException {
         int dead = startWithOneCopy();
         int other = 1 - dead;
@@ -159,6 +159,7 @@ class PgRescueTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void aShardMakesAnErasureCodedPgReadableAgain() throws IOException {
         start(
                 4,
@@ -180,6 +181,7 @@ class PgRescueTest {
     }
 
     @Test
+    @Tag(Tier.Nightly.RESCUE)
     void aDamagedObjectIsLeftOutOnlyByForceAndIsThenUnfound() throws IOException {
         int dead = startWithOneCopy();
         int other = 1 - dead;
@@ -205,6 +207,7 @@ class PgRescueTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void aStoreWithABadJournalOnAFullDiskIsExportedToANewOsd() throws IOException {
         int dead = startWithOneCopy();
         int other = 1 - dead;
@@ -252,6 +255,7 @@ class PgRescueTest {
     }
 
     @Test
+    @Tag(Tier.Nightly.RESCUE)
     void anImportCompressesAsThePoolSays() throws IOException {
         int osd = startWithOneCopy();
         byte[] text = "text".repeat(8 << 20).getBytes(UTF_8);
@@ -271,6 +275,7 @@ class PgRescueTest {
     }
 
     @Test
+    @Tag(Tier.Nightly.RESCUE)
     void aForcedExportGoesOnBehindDamagedRecordsAndIsIncomplete() throws IOException {
         int dead = startWithOneCopy();
         int other = 1 - dead;

@@ -36,7 +36,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * plugins' answers to all sets.
  */
 @SystemTest
-@Tag(Tier.CI)
 class ErasureCodeToolTest {
     /** A program's output and exit code. */
     private record Run(int code, String out, String err) {}
@@ -91,12 +90,14 @@ class ErasureCodeToolTest {
                 "decode plugin=isa,k=4,m=2 4096 0,1,2,3 nowhere",
                 "decode plugin=isa,k=4,m=2 4096"
             })
+    @Tag(Tier.CI)
     void theAnswerIsUpstreams(String command) throws Exception {
         assertThat(ours(command.split(" "))).isEqualTo(upstream(command.split(" ")));
     }
 
     /** Upstream Ceph's tool reads only the digits, and so takes 4K for 4 bytes. */
     @Test
+    @Tag(Tier.CI)
     void aSizeIsReadWithItsUnit() throws Exception {
         assertThat(ours("calc-chunk-size", "plugin=isa,k=4,m=2", "4K"))
                 .isEqualTo(upstream("calc-chunk-size", "plugin=isa,k=4,m=2", "4096"));
@@ -105,11 +106,13 @@ class ErasureCodeToolTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void anInvalidProfileIsAnError() {
         assertThat(ours("validate-profile", "plugin=isa,k=1,m=2").code()).isEqualTo(1);
     }
 
     @Test
+    @Tag(Tier.Nightly.PROGRAMS)
     void chunksOfRandomProfilesAreUpstreamsAndSufficeInTheSameSets() throws Exception {
         long seed = Seeds.ofCommit();
         System.out.println("random profiles from -Dspirula.seed=" + seed);
@@ -126,6 +129,7 @@ class ErasureCodeToolTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void codesThatNeedCertainChunksDecodeFromTheSameSetsAsUpstreams() {
         assertThat(DecodableChunkSets.RECORDED).isNotEmpty();
         DecodableChunkSets.RECORDED.forEach(

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Follows docs/operate/backup.md in a cluster that changes after its backup, and then loses all but the OSDs. */
 @SystemTest
-@Tag(Tier.CI)
+@Tag(Tier.Nightly.RESCUE)
 class BackupGuideTest {
     private static final String SITE = "export CEPH_CONF=/tmp/c/ceph.conf\n";
 

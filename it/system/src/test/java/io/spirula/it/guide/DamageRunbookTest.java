@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the runbook's commands for OBJECT_DAMAGED, MDS_DAMAGE and MON_STORE_DAMAGED on a cluster with that damage. */
 @SystemTest
-@Tag(Tier.CI)
+@Tag(Tier.Nightly.RESCUE)
 class DamageRunbookTest {
     /** The runbook's commands for a packaged installation get their equivalents for vstart. */
     private static final String SITE = """

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Executes the commands of docs/operate/from-ceph.md: moves data from an upstream cluster to Spirula's, and back. */
 @SystemTest
-@Tag(Tier.CI)
+@Tag(Tier.Nightly.SITES)
 class FromCephGuideTest {
     @TempDir
     Path temp;

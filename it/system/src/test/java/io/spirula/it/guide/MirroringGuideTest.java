@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * and upstream sites.
  */
 @SystemTest
-@Tag(Tier.CI)
+@Tag(Tier.Nightly.SITES)
 class MirroringGuideTest {
     /** Shortens the daemons' waits, and defines the test's own steps. */
     private static final String PRELUDE = """

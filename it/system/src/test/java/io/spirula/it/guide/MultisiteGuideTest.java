@@ -44,7 +44,7 @@ import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
  * it. Only the directories and the ports differ.
  */
 @SystemTest
-@Tag(Tier.CI)
+@Tag(Tier.Nightly.SITES)
 class MultisiteGuideTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final String BUCKET = "photos";

@@ -18,7 +18,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests which addresses daemons take, each time on a host that is a network namespace of its own. */
 @SystemTest
-@Tag(Tier.CI)
 class DaemonAddressesTest {
     private static final String HOST = """
         set -e
@@ -54,6 +53,7 @@ class DaemonAddressesTest {
         "192.0.2.0/24, 192.0.2.7/24, 192.0.2.200/32 192.0.2.3/24, '', 192.0.2.7",
         "2001:db8::/64, 2001:db8::7/64, 2001:db8::200/64 2001:db8::3/64 2001:db8::a1/64, nodad, [2001:db8::7]"
     })
+    @Tag(Tier.CI)
     void anOsdTakesTheHostsOwnAddressAndServesUpstreamCeph(
             String network, String own, String floating, String flag, String host) {
         String osd = onHost("""
@@ -97,6 +97,7 @@ class DaemonAddressesTest {
 
     /** The OSD runs all the time, so it must look the names up again. One of them never has an address. */
     @Test
+    @Tag(Tier.Nightly.MOVES)
     void threeMonitorsFollowTheirNamesToNewAddresses() {
         String out = onHost("""
             export CEPH_CONF=$HOME/ceph.conf
@@ -168,6 +169,7 @@ class DaemonAddressesTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void aServerRunsOnAHostWithoutIpv4() {
         String out = onHost("""
             for address in 2001:db8::7 2001:db8::200; do ip address add $address/64 dev eth0 nodad; done

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Test;
  * recovery.
  */
 @SystemTest
-@Tag(Tier.CI)
 class BackoffTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final int OBJECTS = 100;
@@ -56,6 +55,7 @@ class BackoffTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void upstreamClientsGoOnWithWhatOurOsdsCanServe() throws Exception {
         UpstreamCeph.require();
         try (VstartCluster cluster = VstartCluster.start("--osds", "3")) {
@@ -74,6 +74,7 @@ class BackoffTest {
     }
 
     @Test
+    @Tag(Tier.Nightly.CLIENTS)
     void ourClientHoldsBackWhatUpstreamOsdsAskItTo() throws Exception {
         UpstreamCeph.require();
         try (UpstreamCluster cluster = UpstreamCluster.start(3, "")) {
@@ -90,6 +91,7 @@ class BackoffTest {
     }
 
     @Test
+    @Tag(Tier.Nightly.CLIENTS)
     void ourClientHoldsBackWhatOurOsdsAskItTo() throws Exception {
         try (VstartCluster cluster = VstartCluster.start("--osds", "3")) {
             createPools(cluster.conf());

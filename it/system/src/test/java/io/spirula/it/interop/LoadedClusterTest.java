@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
  * contents.
  */
 @SystemTest
-@Tag(Tier.CI)
 class LoadedClusterTest {
     @BeforeAll
     static void upstream() {
@@ -43,6 +42,7 @@ class LoadedClusterTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void groupsAreSplitAndMerged() throws Exception {
         try (VstartCluster cluster = VstartCluster.start("--osds", "3")) {
             ClusterAdmin operator = new ClusterAdmin(cluster);
@@ -99,6 +99,7 @@ class LoadedClusterTest {
     }
 
     @Test
+    @Tag(Tier.Nightly.MOVES)
     void workIsQueuedOtherwise() throws Exception {
         try (VstartCluster cluster = VstartCluster.start("--osds", "3")) {
             ClusterAdmin operator = new ClusterAdmin(cluster);

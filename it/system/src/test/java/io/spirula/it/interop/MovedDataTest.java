@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * other data must stay and not be copied, and no concurrent write may be lost.
  */
 @SystemTest
-@Tag(Tier.CI)
+@Tag(Tier.Nightly.MOVES)
 class MovedDataTest {
     private static final String POOL = "moved";
     private static final Pattern UP = Pattern.compile("(?m)^(1\\.[0-9a-f]+) raw .* up \\(\\[([0-9,]*)\\].*$");

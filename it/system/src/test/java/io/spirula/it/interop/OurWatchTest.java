@@ -34,7 +34,6 @@ import org.junit.jupiter.api.Test;
  * upstream Ceph's, including the failure of a primary.
  */
 @SystemTest
-@Tag(Tier.CI)
 class OurWatchTest {
     private static final String RADOS = VstartCluster.BIN.resolve("rados").toString();
     private static final long PATIENCE_SECONDS = 90;
@@ -61,6 +60,7 @@ class OurWatchTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void onOurOsds() throws Exception {
         UpstreamCeph.require();
         try (VstartCluster cluster = VstartCluster.start("--osds", "3")) {
@@ -69,6 +69,7 @@ class OurWatchTest {
     }
 
     @Test
+    @Tag(Tier.Nightly.CLIENTS)
     void onUpstreamOsds() throws Exception {
         UpstreamCeph.require();
         try (UpstreamCluster cluster = UpstreamCluster.start()) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  * ten minutes after each object provides the time to observe the state.
  */
 @SystemTest
-@Tag(Tier.CI)
+@Tag(Tier.Nightly.MOVES)
 class RecoveryLimitsTest {
     private static final int OSDS = 4;
     private static final int OBJECTS = 160;

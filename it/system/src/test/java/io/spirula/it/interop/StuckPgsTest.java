@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * explain} must describe it in words, and following the description must solve the problem.
  */
 @SystemTest
-@Tag(Tier.CI)
+@Tag(Tier.Nightly.MOVES)
 class StuckPgsTest {
     @TempDir
     Path directory;

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * and the reverse. All acknowledged files must exist after every daemon was killed during further writes.
  */
 @SystemTest
-@Tag(Tier.CI)
+@Tag(Tier.Nightly.CLIENTS)
 class TreeOfFilesTest {
     private static final int LARGE_BYTES = 100_000_000;
     private static final int MAX_SMALL_BYTES = 100_000;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@code .ci/slice} in a repository with two short suites, and two that exceed the budget. */
+/** Runs {@code .ci/slice} in a repository with two short suites, two that exceed the budget, and a long one. */
 @Tag(Tier.CI)
 class SliceTest {
     @TempDir
@@ -28,13 +28,20 @@ class SliceTest {
     void create() throws IOException {
         Prerequisites.installed("git", "git");
         run("cp -r \"$OLDPWD/../../.ci\" . && git init -q").ok();
-        Files.writeString(repository.resolve(".ci/suites.tsv"), "a\t10\ta\nb\t10\tb\nc\t900\tc\nd\t900\td\n");
+        Files.writeString(
+                repository.resolve(".ci/suites.tsv"), "a\t10\ta\nb\t10\tb\nc\t200\tc\nd\t200\td\ne\t900\te\n");
         commit("other");
     }
 
     @Test
     void everySuiteGetsItsTurnAlthoughAnotherOneChangesAllTheTime() {
         assertThat(slices(8, "d")).containsExactly("b", "d", "c", "d", "d", "d", "a", "d");
+    }
+
+    @Test
+    void aLongSuiteIsOnlyNamed() {
+        assertThat(slices(10, "e")).allMatch(slice -> slice.matches("[a-d]"));
+        assertThat(commit("e").err()).endsWith("./run-tests --suite e\n");
     }
 
     @Test

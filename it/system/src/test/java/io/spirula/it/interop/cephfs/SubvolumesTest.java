@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs Ceph's client on subvolumes through a failover, with Spirula's metadata servers and with Ceph's. */
 @SystemTest
-@Tag(Tier.CI)
+@Tag(Tier.Nightly.CLIENTS)
 class SubvolumesTest {
     private static final String CEPH = VstartCluster.BIN.resolve("ceph").toString();
 

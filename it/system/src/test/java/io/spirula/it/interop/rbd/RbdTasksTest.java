@@ -20,7 +20,7 @@ import org.junit.jupiter.api.TestMethodOrder;
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @SystemTest
-@Tag(Tier.CI)
+@Tag(Tier.Nightly.CLIENTS)
 class RbdTasksTest {
     private static @Nullable VstartCluster cluster;
 
