@@ -1,8 +1,8 @@
 package io.spirula.mon.service;
 
+import io.spirula.common.admin.GatedFormat;
 import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
-import io.spirula.common.daemon.GatedFormat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;

@@ -5,6 +5,7 @@ import static io.spirula.common.config.RgwConf.RGW_BACKUP_DIR;
 import static io.spirula.common.config.RgwConf.RGW_FRONTENDS;
 import static io.spirula.common.config.RgwConf.RGW_MAX_OBJS_PER_SHARD;
 
+import io.spirula.common.admin.GatedFormat;
 import io.spirula.common.admin.ReportedCephVersion;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
@@ -12,7 +13,6 @@ import io.spirula.common.config.HostName;
 import io.spirula.common.config.OptionSupportCheck;
 import io.spirula.common.daemon.CrashReporter;
 import io.spirula.common.daemon.DaemonOwner;
-import io.spirula.common.daemon.GatedFormat;
 import io.spirula.common.daemon.MonitorNames;
 import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.monclient.InitialMonitors;

@@ -3,7 +3,7 @@ package io.spirula.rgw.rotation;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.spirula.common.daemon.GatedFormat;
+import io.spirula.common.admin.GatedFormat;
 import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.stream.AsyncLoop;

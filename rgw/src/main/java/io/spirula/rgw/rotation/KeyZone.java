@@ -1,6 +1,6 @@
 package io.spirula.rgw.rotation;
 
-import io.spirula.common.daemon.GatedFormat;
+import io.spirula.common.admin.GatedFormat;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.env.Clock;

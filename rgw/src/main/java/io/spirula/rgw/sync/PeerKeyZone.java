@@ -1,6 +1,6 @@
 package io.spirula.rgw.sync;
 
-import io.spirula.common.daemon.GatedFormat;
+import io.spirula.common.admin.GatedFormat;
 import io.spirula.rgw.rotation.KeyUseScan;
 import io.spirula.rgw.rotation.KeyZone;
 import io.spirula.rgw.store.StoreException;

@@ -1,5 +1,6 @@
 package io.spirula.common.daemon;
 
+import io.spirula.common.admin.GatedFormat;
 import io.spirula.common.admin.ReportedCephVersion;
 import io.spirula.common.config.HostName;
 import io.spirula.common.deployment.DeploymentMetadata;

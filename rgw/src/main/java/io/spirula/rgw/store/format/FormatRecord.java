@@ -1,6 +1,6 @@
 package io.spirula.rgw.store.format;
 
-import io.spirula.common.daemon.GatedFormat;
+import io.spirula.common.admin.GatedFormat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.LogRateLimiter;
 import io.spirula.common.stream.FutureFailures;

@@ -2,7 +2,7 @@ package io.spirula.rgw.store.rados;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.spirula.common.daemon.GatedFormat;
+import io.spirula.common.admin.GatedFormat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;

@@ -1,6 +1,5 @@
-package io.spirula.common.daemon;
+package io.spirula.common.admin;
 
-import io.spirula.common.admin.ReportedCephVersion;
 import java.util.List;
 import java.util.Map;
 

@@ -1,4 +1,4 @@
-package io.spirula.common.daemon;
+package io.spirula.common.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
