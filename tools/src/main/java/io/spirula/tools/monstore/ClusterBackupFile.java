@@ -10,7 +10,7 @@ import io.spirula.common.env.Futures;
 import io.spirula.common.kms.SealingKey;
 import io.spirula.common.kms.WrappingKey;
 import io.spirula.common.msgr.netty.NettyReactor;
-import io.spirula.common.store.AtomicFile;
+import io.spirula.common.store.DirectoryFsync;
 import io.spirula.common.store.MountCheck;
 import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.ClusterAccess;
@@ -30,6 +30,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -101,15 +103,21 @@ public record ClusterBackupFile(
             out.put(GatewayMetadataBackup.CODEC, gateway);
         }
         Bytes body = out.toBytes();
-        Bytes whole = Bytes.concat(List.of(body, ChecksumAlgorithm.SHA256.of(body)));
-        SecureRandom random = new SecureRandom();
-        Bytes sealed = SealingKey.generate(wrapping, random).sealFile(whole, random);
-        EarlierBackups earlier = new EarlierBackups(file);
-        AtomicFile.write(file, partial -> {
-            partial.write(sealed.toReadOnlyArray());
+        Path directory = file.toAbsolutePath().resolveSibling(".");
+        Path partial = Files.createTempFile(directory, "backup", ".partial");
+        try {
+            Bytes whole = Bytes.concat(List.of(body, ChecksumAlgorithm.SHA256.of(body)));
+            SecureRandom random = new SecureRandom();
+            Bytes sealed = SealingKey.generate(wrapping, random).sealFile(whole, random);
+            Files.write(partial, sealed.toArray(), StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+            EarlierBackups earlier = new EarlierBackups(file);
             earlier.addCurrent();
-        });
-        earlier.prune();
+            Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+            DirectoryFsync.sync(directory);
+            earlier.prune();
+        } finally {
+            Files.deleteIfExists(partial);
+        }
     }
 
     /**

@@ -6,7 +6,7 @@ import io.spirula.common.config.MonHostParser;
 import io.spirula.common.kms.SealedText;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.maps.mon.MonMap;
-import io.spirula.common.store.AtomicFile;
+import io.spirula.common.store.DirectoryFsync;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.mon.backup.MonStoreBackup;
 import io.spirula.mon.daemon.MonBackupRestorer;
@@ -18,9 +18,9 @@ import io.spirula.tools.objectstore.ObjectstoreTool;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -109,8 +109,10 @@ final class RestoreCommand {
         }
         Path keyring = directory.resolve("keyring");
         Files.deleteIfExists(keyring);
-        byte[] sealed = secrets.seal(result.keys().print()).getBytes(StandardCharsets.UTF_8);
-        AtomicFile.write(keyring, file -> file.write(sealed));
+        Files.createFile(keyring, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.writeString(
+                keyring, secrets.seal(result.keys().print()), StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+        DirectoryFsync.sync(directory);
         out.println("restored the " + backup);
         out.println("mon." + monitor.name() + " at " + monitor.addrs() + " has OSD map " + result.epoch() + " and "
                 + result.keys().entries().size() + " keys, which are also in " + keyring);

@@ -79,6 +79,17 @@ class MonstoreToolTest {
     }
 
     @Test
+    void aBackupReplacesASymbolicLinkAndNotItsTarget() throws IOException {
+        Path target = Files.writeString(mon.resolve("other"), "no backup");
+        Path link = Files.createSymbolicLink(mon.resolve("backup"), target);
+
+        tool(link, "backup", "-c", cluster.conf()).ok();
+
+        assertThat(target).hasContent("no backup");
+        assertThat(Files.isSymbolicLink(link)).isFalse();
+    }
+
+    @Test
     void anEncryptedBackupNeedsItsKeyAndRestoresAnEncryptedStore() throws IOException {
         String key = "--wrapping-key=file:" + Files.writeString(shared.resolve("key"), "0123456789abcdef".repeat(4));
         Path sealed = shared.resolve("sealed");
