@@ -143,7 +143,7 @@ public final class ConfParser {
     private String enclosed(char end, String rule) {
         at++;
         StringBuilder inner = new StringBuilder();
-        while (peek() != end) {
+        while (peek() != end || isKeyring && end == ']' && continuesName(at + 1)) {
             if (isKeyring && skipContinuation()) {
                 continue;
             }
@@ -154,6 +154,13 @@ public final class ConfParser {
         }
         at++;
         return inner.toString();
+    }
+
+    /** Returns whether a keyring's heading goes on at a position. The name of an entity may contain brackets. */
+    private boolean continuesName(int position) {
+        return position < text.length()
+                && !Character.isWhitespace(text.charAt(position))
+                && "#;".indexOf(text.charAt(position)) < 0;
     }
 
     /** Returns the next character of a name or a value. Removes the backslash from an escaped character. */

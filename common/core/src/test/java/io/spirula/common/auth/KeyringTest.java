@@ -42,6 +42,12 @@ class KeyringTest {
     }
 
     @Test
+    void aNameMayHaveBrackets() {
+        String text = "[client.app[1]]\n\tkey = " + KEY + "\n[client.b[2]c]\n\tkey = " + KEY + "\n";
+        assertThat(Keyring.parse(text).print()).isEqualTo(text);
+    }
+
+    @Test
     void aClientLooksForItsKeyringUnderTheNamesOfItsClusterAndItsUser() throws IOException {
         var config = new Config(EntityName.client("backup"), "east", CephConf.EMPTY, Map.of(), Map.of());
         assertThat(Keyring.configured(config).missing())
