@@ -25,18 +25,27 @@ public final class BlockingReactorCall {
 
     /** Works like {@link #get}, for a task that passes its result later. */
     public static <T> T await(Reactor reactor, Consumer<Consumer<T>> task, Duration timeout) throws TimeoutException {
-        Supplier<CompletableFuture<T>> step = () -> {
-            CompletableFuture<T> result = new CompletableFuture<>();
-            task.accept(result::complete);
-            return result;
-        };
-        return join(reactor, step, timeout);
+        CompletableFuture<T> result = new CompletableFuture<>();
+        reactor.execute(() -> {
+            if (result.isDone()) {
+                return;
+            }
+            try {
+                task.accept(result::complete);
+            } catch (RuntimeException e) {
+                result.completeExceptionally(e);
+            }
+        });
+        return resultOf(result, timeout);
     }
 
     /** Works like {@link #get}, for a task that returns a future. */
     public static <T> T join(Reactor reactor, Supplier<CompletableFuture<T>> task, Duration timeout)
             throws TimeoutException {
-        CompletableFuture<T> result = CompletableFuture.completedFuture(task).thenComposeAsync(Supplier::get, reactor);
+        return resultOf(CompletableFuture.completedFuture(task).thenComposeAsync(Supplier::get, reactor), timeout);
+    }
+
+    private static <T> T resultOf(CompletableFuture<T> result, Duration timeout) throws TimeoutException {
         try {
             return result.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
