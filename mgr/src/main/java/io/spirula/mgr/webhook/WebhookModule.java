@@ -18,7 +18,6 @@ import io.spirula.mgr.cluster.ModuleConfigKeyStore;
 import io.spirula.mgr.module.ManagerCommandDispatcher;
 import io.spirula.mgr.module.ManagerModule;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,9 +47,6 @@ public final class WebhookModule implements ManagerModule {
 
     /** The statuses 4xx that are about the credentials, the URL or the moment, and not about the message. */
     private static final Set<Integer> NO_REJECTION = Set.of(401, 404, 408, 410, 429);
-
-    /** Chat services refuse long texts: the lowest common limit is 2,000 characters. */
-    private static final int TEXT_MAX = 1900;
 
     /** The time in which daemons find a new manager. Until then, its health checks are incomplete. */
     private static final Duration SETTLING = Duration.ofSeconds(20);
@@ -194,20 +190,9 @@ public final class WebhookModule implements ManagerModule {
     }
 
     private Json message(long id, String status, String text, List<HealthChange> changes) {
-        Object cluster = store.cluster().monMap().fsid();
-        // Clients choose some names in the details. Chat services would take <!channel> or @all for a mention.
-        String all = (status + " in cluster " + cluster + "\n" + text).replaceAll("[<@](?=\\S)", "$0\u200b");
-        return Json.object()
-                .put(
-                        "text",
-                        all.codePointCount(0, all.length()) > TEXT_MAX
-                                ? all.substring(0, all.offsetByCodePoints(0, TEXT_MAX)) + "..."
-                                : all)
-                .put("id", id)
-                .put("cluster", cluster)
-                .put("time", reactor.clock().now().truncatedTo(ChronoUnit.SECONDS))
-                .put("status", status)
-                .put("changes", Json.list(changes, HealthChange::json));
+        return new WebhookMessage(
+                        id, store.cluster().monMap().fsid(), reactor.clock().now(), status, text, changes)
+                .json();
     }
 
     private void sendNext() {
