@@ -43,7 +43,7 @@ class GatewayUnitTest {
                     .contains("runs as the user ceph")
                     .doesNotContain("ms_client_mode", "auth caps");
 
-            // A host that has gone back to release 0.1 keeps the user ceph-rgw, and may have new gateways.
+            // A host that went back from release 0.2 to 0.1 keeps the user ceph-rgw, and may have new gateways.
             lab.run(1, """
                 set -e
                 systemctl stop ceph-radosgw@rgw.h1

@@ -89,6 +89,13 @@ class InstallScriptTest {
     }
 
     @Test
+    void anUpgradeFromRelease01StartsNoDaemonAndNamesTheCommand() throws Exception {
+        assertThat(run("rm calls; sh tarball/share/system/DEBIAN/postinst configure 0.1.0"))
+                .contains("all hosts", "systemctl start ceph.target");
+        assertThat(directory.resolve("calls")).content().doesNotContain("start ceph");
+    }
+
+    @Test
     void onlyTheFirstInstallationEnablesUnits() throws Exception {
         assertThat(directory.resolve("calls")).content().contains("enable ceph.target");
 
