@@ -36,7 +36,6 @@ record ClusterStoreCommands(
                 .runs(new OnCluster(ClusterStoreCommands::discardCopy));
     }
 
-    /** Prints the format. The program {@code spirula} of release 0.2 parses the first three words. */
     private void showFormat() {
         if (store.wasEmpty()) {
             out.println("no gateway has used this cluster");
@@ -49,7 +48,8 @@ record ClusterStoreCommands(
     }
 
     private void finalizeUpgrade() {
-        if (store.isUpgradePending()) {
+        // An interrupted upgrade is no longer pending, and the gateway completes it.
+        if (!store.wasEmpty()) {
             openGateway.run();
         }
         showFormat();

@@ -203,7 +203,9 @@ class StoreUpgradeTest extends GatewayStoreScenario {
         createOldStore();
         fill(GatewayPools.META, Bytes.of("table." + ROOT));
 
-        assertThatThrownBy(Gateway::new).hasCauseInstanceOf(StoreException.Full.class);
+        assertThatThrownBy(Gateway::new)
+                .hasCauseInstanceOf(StoreException.Full.class)
+                .hasMessageContainingAll(GatewayPools.META, "quota", "full ratio");
         command("osd pool set-quota", "pool", GatewayPools.META, "field", "max_bytes", "val", "0");
         assertThat(acceptsOldWriter(GatewayPools.META, ROOT)).isTrue();
         assertUpgraded(new Gateway());

@@ -107,11 +107,20 @@ final class RadosStoreUpgrade {
     CompletableFuture<Void> raise() {
         return (record.isCurrent() || meta.fence().isMarked(ROOT) ? CompletableFuture.allOf() : fence(ROOT))
                 .handle(RadosErrors::translate)
+                .exceptionallyCompose(RadosStoreUpgrade::explainIfFull)
                 .thenCompose(x -> {
                     isPending = false;
                     // Clients need a gateway to free space.
                     return complete().exceptionallyCompose(FutureFailures.ignoring(StoreException.Full.class));
                 });
+    }
+
+    private static CompletableFuture<Void> explainIfFull(Throwable error) {
+        StoreException failure = RadosErrors.of(error);
+        String advice = "there is no space to convert the store of release 0.1: raise the pool's quota or the full"
+                + " ratio once, until a gateway has started (" + failure.getMessage() + ")";
+        return CompletableFuture.failedFuture(
+                failure instanceof StoreException.Full ? new StoreException.Full(advice) : failure);
     }
 
     /** Marks all shards of the root table, and records the format, unless that is done. */
