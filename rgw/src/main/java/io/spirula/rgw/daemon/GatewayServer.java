@@ -74,6 +74,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -246,9 +247,10 @@ public final class GatewayServer implements AutoCloseable {
         return blockedTopics;
     }
 
-    /** Returns the background tasks that keep failing. */
+    /** Returns the background tasks that keep failing, and the zones with which replication is refused. */
     List<String> lastingFailures() {
-        return gateway.background().lastingFailures();
+        return Stream.concat(gateway.background().lastingFailures().stream(), site.refusedZones().stream())
+                .toList();
     }
 
     List<String> encryptionSummary() {

@@ -150,6 +150,15 @@ public final class MultisiteAgent implements MultisiteCallbacks, AutoCloseable {
         return status;
     }
 
+    /** Returns a line for each zone that is refused because of its release, and still runs. */
+    public List<String> refusedZones() {
+        return zones.peers().stream()
+                .map(zones::link)
+                .filter(ZoneRpcClient::isRefused)
+                .map(ZoneRpcClient::problem)
+                .toList();
+    }
+
     public PeriodAdmin periods() {
         return new PeriodAdmin(zones);
     }

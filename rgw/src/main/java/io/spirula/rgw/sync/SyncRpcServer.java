@@ -237,14 +237,29 @@ final class SyncRpcServer {
         if (handler == null) {
             throw new SyncException(UNKNOWN_CALL + " '" + name + "': upgrade it");
         }
-        return handler.apply(new CallingZone(in.string(), in.string(), envelope), in);
+        CallingZone sender = new CallingZone(in.string(), in.string(), envelope);
+        // A ping changes nothing, and its sender does not wait for as long as the check may take.
+        return name.equals(ZoneRpc.PING.name())
+                ? handler.apply(sender, in)
+                : admit(sender, name).thenCompose(x -> handler.apply(sender, in));
+    }
+
+    /** Fails if the sender runs release 0.1. A zone outside the period has no endpoint at which to find that out. */
+    private CompletableFuture<Void> admit(CallingZone sender, String call) {
+        return membershipWith(sender)
+                .thenCompose(x -> zones.peers().contains(sender.zone)
+                        ? zones.link(sender.zone).admit(call)
+                        : CompletableFuture.allOf());
+    }
+
+    /** Returns the period, and reads it again if it lacks the sender. */
+    private CompletableFuture<RealmMembership> membershipWith(CallingZone sender) {
+        return zones.peers().contains(sender.zone) ? completedFuture(zones.membership()) : zones.refresh();
     }
 
     /** Fails unless the sender is in this zone's period. */
     private CompletableFuture<RealmMembership> asPeer(CallingZone sender) {
-        CompletableFuture<RealmMembership> known =
-                zones.peers().contains(sender.zone) ? completedFuture(zones.membership()) : zones.refresh();
-        return known.thenApply(membership -> {
+        return membershipWith(sender).thenApply(membership -> {
             if (!zones.peers().contains(sender.zone)) {
                 throw new SyncException(
                         "the calling zone is not in the period; a removed zone joins again with 'realm pull'"

@@ -3,7 +3,9 @@ package io.spirula.rgw.sync;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.spirula.common.admin.GatedFormat;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.rgw.zone.Period;
@@ -18,7 +20,8 @@ import java.util.function.Supplier;
 
 /**
  * Sends RPCs to the gateways of one peer zone, and fails over to its next endpoint after an error. Learns the peer's
- * clock offset from a rejection, so clock skew does not stop replication.
+ * clock offset from a rejection, so clock skew does not stop replication. Makes no call but {@link #RELEASE_CHECK}
+ * until the peer has shown that it does not run release 0.1.
  */
 final class ZoneRpcClient {
     /**
@@ -49,6 +52,23 @@ final class ZoneRpcClient {
      */
     private static final Duration GRACE = Duration.ofSeconds(5);
 
+    /** The time for which the calls of a peer zone that has not answered the check of its release are just served. */
+    private static final Duration UNCHECKED = Duration.ofSeconds(30);
+
+    /**
+     * A call of {@link ZoneRpc#KEYS} without a request, which fails and changes nothing. Only the error tells release
+     * 0.1 from 0.2: both send the same messages, but 0.1 does not know this call.
+     */
+    private static final ZoneRpc<String, String> RELEASE_CHECK =
+            new ZoneRpc<>(ZoneRpc.KEYS.name(), Codec.of((nothing, out) -> {}, in -> ""), ZoneRpc.PING.response());
+
+    /** What is known of the peer zone's release. */
+    private enum Release {
+        UNKNOWN,
+        TOO_OLD,
+        SUPPORTED
+    }
+
     /** An RPC in flight. */
     private record InFlightCall(CompletableFuture<Bytes> answer, Duration timeout) {}
 
@@ -74,16 +94,58 @@ final class ZoneRpcClient {
 
     private long clockAheadMs;
     private String problem = "";
+    private Release release = Release.UNKNOWN;
+    private long uncheckedUntilNanos;
 
     ZoneRpcClient(RealmView zones, Supplier<Period.Zone> peer) {
         this.zones = zones;
         this.peer = peer;
         this.patientUntilNanos = zones.nanoTime();
+        this.uncheckedUntilNanos = patientUntilNanos;
     }
 
-    /** Returns why the last call did not reach the peer zone, or an empty string if it did. */
+    /** Returns why the last call did not reach the peer zone, or why the zone is refused, or else an empty string. */
     String problem() {
-        return problem;
+        return isRefused() ? refusal() : problem;
+    }
+
+    /** Returns whether the peer zone answers, and runs release 0.1. */
+    boolean isRefused() {
+        return release == Release.TOO_OLD && problem.isEmpty();
+    }
+
+    private String refusal() {
+        return "zone " + peer.get().name()
+                + " runs release 0.1 and is refused; it serves with outdated rights until you" + " upgrade or stop it: "
+                + GatedFormat.WAY_FROM_0_1;
+    }
+
+    /**
+     * Decides on a call from the peer zone, and fails if that zone runs release 0.1. A zone that cannot be called back
+     * is admitted, unless its last answer was one of that release.
+     */
+    CompletableFuture<Void> admit(String call) {
+        if (call.equals(ZoneRpc.KEYS.name())) {
+            release = Release.SUPPORTED;
+        }
+        if (release == Release.SUPPORTED || release == Release.UNKNOWN && zones.nanoTime() - uncheckedUntilNanos < 0) {
+            return CompletableFuture.allOf();
+        }
+        return CompletableFuture.anyOf(checkRelease(zones.membership().self()), zones.after(PROBE_TIMEOUT))
+                .handle((x, error) -> release)
+                .thenAccept(found -> {
+                    if (found == Release.TOO_OLD) {
+                        throw new SyncException(refusal());
+                    }
+                    uncheckedUntilNanos = zones.nanoTime() + UNCHECKED.toNanos();
+                });
+    }
+
+    /** Asks the peer zone for its release. Fails if it does not answer, or runs release 0.1. */
+    private CompletableFuture<?> checkRelease(RealmMembership.ZoneIdentity self) {
+        return call(RELEASE_CHECK, "", self, peer.get().endpoints().size())
+                .exceptionallyCompose(
+                        error -> release == Release.SUPPORTED ? completedFuture("") : failedFuture(error));
     }
 
     /**
@@ -101,7 +163,9 @@ final class ZoneRpcClient {
 
     /** Sends an RPC with the credentials in {@code self} instead of this zone's stored system key. */
     <Q, A> CompletableFuture<A> call(ZoneRpc<Q, A> call, Q question, RealmMembership.ZoneIdentity self) {
-        return call(call, question, self, peer.get().endpoints().size());
+        Supplier<CompletableFuture<A>> send =
+                () -> call(call, question, self, peer.get().endpoints().size());
+        return release == Release.SUPPORTED ? send.get() : checkRelease(self).thenCompose(x -> send.get());
     }
 
     /**
@@ -137,7 +201,12 @@ final class ZoneRpcClient {
             gotThrough(number);
             Decoder in = new Decoder(answer);
             if (!in.bool()) {
-                throw new SyncException("zone " + zone.name() + " answers: " + in.string());
+                String reason = in.string();
+                if (call.name().equals(ZoneRpc.KEYS.name())) {
+                    release = reason.contains(SyncRpcServer.UNKNOWN_CALL) ? Release.TOO_OLD : Release.SUPPORTED;
+                }
+                throw new SyncException(
+                        release == Release.TOO_OLD ? refusal() : "zone " + zone.name() + " answers: " + reason);
             }
             return in.get(call.response());
         });

@@ -22,6 +22,7 @@ import io.spirula.rgw.store.rados.RadosStoreSettings;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.OpenZone;
 import io.spirula.rgw.sync.SyncLimits;
+import io.spirula.rgw.sync.ZoneTransport;
 import io.spirula.simulator.MonCommandJson;
 import io.spirula.simulator.SimCluster;
 import io.spirula.simulator.SimHost;
@@ -34,6 +35,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -77,6 +79,9 @@ final class SimZone {
     /** Gets each gateway whose process has started. */
     Consumer<GatewayHost> afterStart = _ -> {};
 
+    /** Wraps the transport of each gateway that starts. */
+    UnaryOperator<ZoneTransport> wrapTransport = UnaryOperator.identity();
+
     /** The store that starting gateways open, unless the zone has a cluster. */
     MemoryStore memory = new MemoryStore();
 
@@ -119,7 +124,8 @@ final class SimZone {
                     .thenCompose(store -> GatewayStorageLayer.open(
                             store, this, random, GARBAGE_DELAY, EncryptionSettings.DEFAULT.with(wrappingKey)))
                     .thenCompose(gateway -> gateway.keyRing().unlock().thenApply(_ -> gateway))
-                    .thenCompose(gateway -> OpenZone.open(gateway, host, realm.transport(this), limits));
+                    .thenCompose(gateway ->
+                            OpenZone.open(gateway, host, wrapTransport.apply(realm.transport(this)), limits));
             realm.simulation.whenDone(opening, (opened, error) -> {
                 if (error != null) {
                     host.schedule(Duration.ofSeconds(1), this::start);
