@@ -1,9 +1,9 @@
 package io.spirula.rgw.console;
 
-import io.spirula.common.http.message.UriEncoding;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.command.Json;
+import io.spirula.common.http.message.UriEncoding;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -1,12 +1,12 @@
 package io.spirula.tools.s3;
 
-import io.spirula.common.http.message.UriEncoding;
 import io.spirula.common.aws.AwsCredentials;
 import io.spirula.common.aws.AwsRequestSigner;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
 import io.spirula.common.http.client.ClientTls;
 import io.spirula.common.http.client.HttpClient;
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.s3.HttpS3Transport;
 import io.spirula.common.s3.S3Client;

@@ -2,10 +2,8 @@ package io.spirula.tools.vstart;
 
 import io.spirula.host.HostNetwork;
 import io.spirula.tools.CommandFailed;
-import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;

@@ -73,7 +73,7 @@ final class ConfigArgumentParser {
     private static String checked(Option option, String value) {
         try {
             boolean isText = option.type() == OptionType.STR || option.type() == OptionType.NETWORKS;
-if (isText && ConfLinter.isAboutSafety(option) && !value.isEmpty()) {
+            if (isText && ConfLinter.isAboutSafety(option) && !value.isEmpty()) {
                 option.normalized(value);
             }
             return option.unambiguous(value);

@@ -1,6 +1,5 @@
 package io.spirula.it.hostile;
 
-import io.spirula.common.http.message.UriEncoding;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,6 +10,7 @@ import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.aws.Hmac;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.it.interop.Await;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.VstartCluster;

@@ -1,12 +1,12 @@
 package io.spirula.tools.packaging;
 
-import io.spirula.rgw.message.RequestText;
 import static io.spirula.tools.s3.S3User.PAYLOAD;
 import static io.spirula.tools.s3.S3User.UNSIGNED;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.http.client.ClientTls;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
+import io.spirula.rgw.message.RequestText;
 import io.spirula.tools.s3.S3User;
 import java.io.IOException;
 import java.net.URI;
