@@ -833,7 +833,14 @@ public abstract class ObjectStoreContract {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4})
+    @ValueSource(ints = {3, 4})
+    @Tag(Tier.Nightly.SEEDS)
+    void furtherRandomTransactionsLeaveWhatTheModelHas(int seed) {
+        randomTransactionsAndRestartsLeaveWhatTheModelHas(seed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
     @Tag(Tier.CI)
     void randomTransactionsAndRestartsLeaveWhatTheModelHas(int seed) {
         Random random = new Random(seed);
