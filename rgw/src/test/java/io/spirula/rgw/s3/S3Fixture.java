@@ -46,6 +46,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
@@ -256,6 +257,15 @@ public final class S3Fixture {
         return all;
     }
 
+    /** Leaves a malformed escape as it is, so that the gateway is the one to refuse it. */
+    private static String normal(String text, UnaryOperator<String> normalizer) {
+        try {
+            return normalizer.apply(text);
+        } catch (IllegalArgumentException e) {
+            return text;
+        }
+    }
+
     private CompletableFuture<Response> start(String user, String method, String target, ByteSource body, Headers all) {
         int question = target.indexOf('?');
         String path = question < 0 ? target : target.substring(0, question);
@@ -320,10 +330,11 @@ public final class S3Fixture {
             int equals = part.indexOf('=');
             String name = equals < 0 ? part : part.substring(0, equals);
             String value = equals < 0 ? "" : part.substring(equals + 1);
-            parameters.add(UriEncoding.normalParameter(name) + "=" + UriEncoding.normalParameter(value));
+            parameters.add(
+                    normal(name, UriEncoding::normalParameter) + "=" + normal(value, UriEncoding::normalParameter));
         }
         parameters.sort(Comparator.comparing(p -> p.replace('=', '\0'))); // by name, then by value
-        String canonicalPath = UriEncoding.normalPath(path);
+        String canonicalPath = normal(path, UriEncoding::normalPath);
         String signed = String.join(";", names);
         String text = String.join(
                 "\n",
