@@ -157,6 +157,9 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
         if (plan.secure) {
             options.put("ms cluster mode", "secure");
             options.put("ms service mode", "secure");
+        } else {
+            options.put("ms cluster mode", "crc secure");
+            options.put("ms client mode", "crc secure");
         }
         if (plan.messageCap > 0) {
             options.put("osd client message cap", String.valueOf(plan.messageCap));

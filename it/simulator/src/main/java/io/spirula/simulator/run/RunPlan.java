@@ -124,7 +124,7 @@ final class RunPlan {
     final TcpSettings tcp;
     /** Whether most links hand their buffers over. */
     final boolean localLinks;
-    /** Whether the OSDs require the secure mode. Connections to monitors always use it. */
+    /** Whether the OSDs require the secure mode, or else prefer crc. Connections to monitors are always secure. */
     final boolean secure;
     /** The value of {@code osd_client_message_cap}; 0 for the default, which no run reaches. */
     final int messageCap;
@@ -187,7 +187,7 @@ final class RunPlan {
         actingCosts = actingCosts(new SplittableRandom(seed ^ 0xa57c));
         SplittableRandom network = new SplittableRandom(seed ^ 0x7c9);
         tcp = TcpSettings.random(network);
-        secure = network.nextInt(5) == 0;
+        secure = network.nextInt(5) < 3;
         messageCap = network.nextInt(4) == 0 ? network.nextInt(2, 9) : 0;
         localLinks = network.nextInt(realStores ? 2 : 4) == 0;
     }
