@@ -833,14 +833,7 @@ public abstract class ObjectStoreContract {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {3, 4})
-    @Tag(Tier.Nightly.SEEDS)
-    void furtherRandomTransactionsLeaveWhatTheModelHas(int seed) {
-        randomTransactionsAndRestartsLeaveWhatTheModelHas(seed);
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
+    @ValueSource(ints = {1, 2, 3, 4})
     @Tag(Tier.CI)
     void randomTransactionsAndRestartsLeaveWhatTheModelHas(int seed) {
         Random random = new Random(seed);
