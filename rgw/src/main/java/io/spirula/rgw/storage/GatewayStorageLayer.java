@@ -58,7 +58,7 @@ public final class GatewayStorageLayer {
     private volatile int reactors;
     private volatile long gatewayHeapBytes;
 
-    /** What the instances of all reactors are opened with. */
+    /** The settings with which each reactor opens its storage layer. */
     private record Settings(Duration garbageDelay, EncryptionSettings encryption, Map<String, String> global) {}
 
     private record ReactorResumer(Executor reactor) implements KeySetStore.Resumer {

@@ -62,7 +62,7 @@ final class ZoneRpcClient {
     private static final ZoneRpc<String, String> RELEASE_CHECK =
             new ZoneRpc<>(ZoneRpc.KEYS.name(), Codec.of((nothing, out) -> {}, in -> ""), ZoneRpc.PING.response());
 
-    /** What is known of the peer zone's release. */
+    /** The release of the peer zone, as far as its answers show it. */
     private enum Release {
         UNKNOWN,
         TOO_OLD,

@@ -30,7 +30,7 @@ final class SourceStream implements AutoCloseable {
         return headers;
     }
 
-    /** Lets a reader take the next range, with retries. It begins at a byte offset, where the last one has ended. */
+    /** Passes the range at a byte offset to a reader, with retries. The offset is the end of the previous range. */
     <T> T read(long offset, Function<SourceServer.Answer, T> reader) {
         return source.retry(() -> {
             SourceServer.Answer answer = open == null ? resume(offset) : open;
