@@ -208,18 +208,19 @@ record HostDaemons(
     }
 
     /** Starts the gateway. If all endpoints have TLS, the console gets one on loopback, which needs no host name. */
-    Supervisor startGateway(ClusterAdmin admin, Consumer<RgwMain.@Nullable Started> started) {
+    Supervisor startGateway(ClusterAdmin admin, Consumer<String> waiting, Consumer<RgwMain.@Nullable Started> started) {
         EntityName name = EntityName.client("rgw." + membership.get().host());
         new ServerConf(options.conf()).logOtherGateways(name);
         boolean hasPlain = options.endpoints().stream().anyMatch(endpoint -> endpoint.certificates() == null);
         String frontends = options.frontends() + (hasPlain ? "" : " endpoint=127.0.0.1:0");
         return host().startClient(name, RgwMain.USER_ERRORS, owner -> {
             started.accept(null); // An earlier run may have failed.
+            waiting.accept("");
             Config config =
                     withoutDisk(name, admin.key(name, EntityAuth.RGW_CAPS)).with(Map.of("rgw_frontends", frontends));
             // Any of the peers may be the first to start its gateway, and all have the same keys.
             boolean hasRoot = membership.get().isFounder() || peers != null && options.rootKey() != null;
-            RgwMain.host(owner, config, hasRoot, options.rootKey(), log, started);
+            RgwMain.host(owner, config, hasRoot, options.rootKey(), log, waiting, started);
         });
     }
 

@@ -20,6 +20,7 @@ final class Readiness {
     private long servingUntilNanos;
     private String obstacle = "the server is starting";
     private String lack = "the OSDs are starting";
+    private String gatewayWait = "";
     private long behindFromNanos;
     private boolean isLastResort;
 
@@ -45,6 +46,11 @@ final class Readiness {
         obstacle = reason;
         lack = "the OSDs are starting";
         isLastResort = false;
+    }
+
+    /** Notes why the gateway waits for older ones, or an empty text. The server is ready all the same. */
+    synchronized void gatewayWaits(String reason) {
+        gatewayWait = reason;
     }
 
     synchronized void caughtUp() {
@@ -73,7 +79,8 @@ final class Readiness {
             return new Verdict(false, obstacle);
         }
         if (hasCaughtUp()) {
-            return new Verdict(true, "ready");
+            return new Verdict(
+                    true, gatewayWait.isEmpty() ? "ready" : "ready for the next server's upgrade, but " + gatewayWait);
         }
         return new Verdict(isLastResort, isLastResort ? "ready because no other server is, but " + lack : lack);
     }

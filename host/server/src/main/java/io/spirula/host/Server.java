@@ -54,6 +54,10 @@ public final class Server {
     private final long beganNanos = System.nanoTime();
     private final Map<String, String> failures = new HashMap<>();
     private volatile RgwMain.@Nullable Started listening;
+
+    /** Why this run of the gateway has had to wait for older gateways, or an empty text. */
+    private volatile String gatewayWait = "";
+
     private @Nullable Supervisor gateway;
     private boolean hasForgottenGateway;
     private boolean hasMds;
@@ -170,7 +174,7 @@ public final class Server {
             ServerStartup.requireLayout(options, state);
         }
         startServices(cluster);
-        hasStarted |= listening != null || !options.hasGateway() || isLate();
+        hasStarted |= listening != null || !gatewayWait.isEmpty() || !options.hasGateway() || isLate();
         if (peers != null) {
             attempt("look after this server's disks", () -> placeDisks(cluster, machine));
         }
@@ -251,7 +255,10 @@ public final class Server {
     }
 
     private void updateReadiness(ClusterLink.Snapshot cluster, Membership machine) {
-        if (gateway != null && (listening == null || gateway.isWaiting())) {
+        // A rolling update reaches the servers with the older gateways only if this one counts as ready.
+        String wait = listening == null ? gatewayWait : "";
+        probes.readiness.gatewayWaits(wait);
+        if (gateway != null && ((listening == null && wait.isEmpty()) || gateway.isWaiting())) {
             probes.readiness.notServing("the gateway does not listen");
             return;
         }
@@ -296,7 +303,8 @@ public final class Server {
 
     private void startServices(ClusterLink.Snapshot cluster) {
         if (gateway == null && options.hasGateway()) {
-            gateway = host.daemons.startGateway(cluster.admin(), started -> listening = started);
+            gateway = host.daemons.startGateway(
+                    cluster.admin(), reason -> gatewayWait = reason, started -> listening = started);
             host.add(gateway);
         }
         if (!hasStarted && gateway != null && gateway.lastFailure() instanceof ConfigException mistake) {

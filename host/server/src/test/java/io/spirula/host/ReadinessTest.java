@@ -31,6 +31,15 @@ class ReadinessTest {
     }
 
     @Test
+    void aGatewayThatWaitsForOlderOnesDoesNotHoldUpARollingUpdate() {
+        readiness.serving();
+        readiness.gatewayWaits("the gateway waits");
+        assertThat(after(0).isReady()).isFalse();
+        readiness.caughtUp();
+        assertThat(after(0)).isEqualTo(new Verdict(true, "ready for the next server's upgrade, but the gateway waits"));
+    }
+
+    @Test
     void aReadyServerOutlastsAnElectionButNotTheLossOfTheQuorum() {
         readiness.serving();
         readiness.caughtUp();

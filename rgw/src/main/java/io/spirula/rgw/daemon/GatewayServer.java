@@ -262,7 +262,7 @@ public final class GatewayServer implements AutoCloseable {
     }
 
     /** Returns the limits. A gateway with a part of the heap also leaves the other daemons their file descriptors. */
-    private static HttpServer.Limits limits(long heapBytes) {
+    static HttpServer.Limits limits(long heapBytes) {
         long descriptors = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
                 ? unix.getMaxFileDescriptorCount()
                         - (heapBytes < Runtime.getRuntime().maxMemory() ? unix.getOpenFileDescriptorCount() : 0)

@@ -8,6 +8,7 @@ import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.stream.BackgroundTasks;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -47,6 +48,16 @@ record HealthEndpoint(
                 && request.rawQuery().isEmpty()
                 && !request.headers().has("authorization")
                 && !addressing.hasBucketInHost(request);
+    }
+
+    /** Answers a probe of a gateway that cannot serve yet. Returns nothing for other requests. */
+    static Optional<Response> whileWaiting(Request request, String reason) {
+        if (!PATHS.contains(request.path())
+                || !request.isRead()
+                || request.headers().has("authorization")) {
+            return Optional.empty();
+        }
+        return Optional.of(Response.of(request.path().equals(LIVE) ? 200 : 503, "text/plain", Bytes.of(reason + "\n")));
     }
 
     CompletableFuture<Response> answer(Request probe) {

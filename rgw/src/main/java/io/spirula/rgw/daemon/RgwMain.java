@@ -65,6 +65,7 @@ public final class RgwMain {
     private final GatewayArguments arguments;
     private final Config config;
     private final DaemonLogControl log;
+    private final Consumer<String> waiting;
     private final Consumer<Started> started;
     private final GatewayProvisioning provisioning;
     private final GatewayReactors reactors;
@@ -91,11 +92,13 @@ public final class RgwMain {
             GatewayArguments arguments,
             DaemonLogControl log,
             boolean hasRoot,
+            Consumer<String> waiting,
             Consumer<Started> started) {
         this.program = program;
         this.arguments = arguments;
         this.config = arguments.config();
         this.log = log;
+        this.waiting = waiting;
         this.started = started;
         this.provisioning = new GatewayProvisioning(arguments, hasRoot);
         this.reactors = new GatewayReactors(program, config);
@@ -113,7 +116,8 @@ public final class RgwMain {
             GatewayArguments arguments = GatewayArguments.parse(args);
             program.installSignalHandlers(log);
             String directory = arguments.directory();
-            return new RgwMain(program, arguments, log, directory != null, started -> print(started, directory))
+            return new RgwMain(
+                            program, arguments, log, directory != null, x -> {}, started -> print(started, directory))
                     .serve(administration);
         });
     }
@@ -123,6 +127,7 @@ public final class RgwMain {
      *
      * @param hasRoot whether it manages the first user as a root, as a standalone gateway does
      * @param rootKey the first user's key; null to keep the stored one, or to generate one for a root
+     * @param waiting is called with the reason while the gateway waits for the end of older gateways
      * @param started is called when the gateway listens
      */
     public static void host(
@@ -131,9 +136,10 @@ public final class RgwMain {
             boolean hasRoot,
             User.@Nullable AccessKey rootKey,
             DaemonLogControl log,
+            Consumer<String> waiting,
             Consumer<Started> started)
             throws InterruptedException {
-        RgwMain main = new RgwMain(owner, GatewayArguments.of(config), log, hasRoot, started);
+        RgwMain main = new RgwMain(owner, GatewayArguments.of(config), log, hasRoot, waiting, started);
         AdminSocketService.observeLogLevels(config, log);
         main.serveCluster(main.arguments.endpoints(), rootKey);
         main.reactors.close();
@@ -211,8 +217,23 @@ public final class RgwMain {
      *
      * @param rados the cluster connection; null for a standalone gateway
      */
-    @SuppressWarnings("try") // A resource only has to stay open.
     private void serve(
+            List<GatewayReactor> all,
+            @Nullable Rados rados,
+            List<FrontendEndpoint> endpoints,
+            User.@Nullable AccessKey given)
+            throws InterruptedException {
+        Consumer<String> report = rados == null ? waiting : waiting.andThen(why -> cluster.reportWait(rados, why));
+        try (var changeover = new GatewayChangeover(program, reactors.main(), endpoints, report)) {
+            if (changeover.openRoot(all.getFirst().store())) {
+                serveAfter(changeover, all, rados, endpoints, given);
+            }
+        }
+    }
+
+    @SuppressWarnings("try") // A resource only has to stay open.
+    private void serveAfter(
+            GatewayChangeover changeover,
             List<GatewayReactor> all,
             @Nullable Rados rados,
             List<FrontendEndpoint> endpoints,
@@ -221,7 +242,6 @@ public final class RgwMain {
         NettyReactor reactor = all.getFirst().reactor();
         GatewayStore store = all.getFirst().store();
         boolean standalone = rados == null;
-        StoreCalls.await(store.createTable(GatewayMetadata.ROOT));
         Config effective =
                 StoreCalls.await(new EncryptAllRecord(store.table(GatewayMetadata.ROOT)).asDefaultOf(config));
         try (OpsLogWriter opsLog = openOpsLog();
@@ -246,6 +266,7 @@ public final class RgwMain {
             RootKeyStartup.Outcome root = provisioning.apply(gateway, reactor, given, isLoopbackOnly);
             var guessable =
                     new GuessableRootKeys(gateway.objects().users(), AdminCommandLine.of(store), isLoopbackOnly);
+            changeover.closePorts();
             GatewayPorts ports = GatewayPorts.open(gateway, endpoints, config);
             hasListened = true;
             watchHealth(gateway, rados, guessable, ports);

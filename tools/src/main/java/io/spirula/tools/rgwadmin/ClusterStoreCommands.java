@@ -40,8 +40,8 @@ record ClusterStoreCommands(
         if (store.wasEmpty()) {
             out.println("no gateway has used this cluster");
         } else if (store.isUpgradePending()) {
-            out.println("format " + FormatRecord.FIRST + " (pending: the start of a gateway raises it to "
-                    + FormatRecord.CURRENT + ")");
+            out.println("format of an earlier release (pending: a gateway raises it to " + FormatRecord.CURRENT
+                    + " once no older gateway runs)");
         } else {
             out.println("format " + FormatRecord.CURRENT + " (finalized)");
         }
@@ -56,6 +56,7 @@ record ClusterStoreCommands(
     }
 
     private void recover() {
+        Futures.await(store.requireNoOldGateway());
         Optional<Bytes> key = Optional.ofNullable(parameters.get("infile")).stream()
                 .flatMap(file -> BackupCommands.read(file, wrapping.get()).entries().stream())
                 .filter(entry -> RadosMetadataCopy.isKey(entry.row(), entry.cell()))

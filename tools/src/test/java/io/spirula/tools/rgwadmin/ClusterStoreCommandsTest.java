@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Tier.CI)
 class ClusterStoreCommandsTest {
     private static final Bytes NOTICES = Bytes.of("notices");
-    private static final Bytes RECORD = Bytes.of("format/0.2");
+    private static final Bytes RECORD = Bytes.of("format/0.3");
 
     private static String run(Path conf, String line) {
         ByteArrayOutputStream said = new ByteArrayOutputStream();

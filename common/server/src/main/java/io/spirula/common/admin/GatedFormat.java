@@ -10,7 +10,10 @@ import java.util.Map;
  */
 public enum GatedFormat {
     /** The S3 gateway's marked shards, packs and key ring, and all else that release 0.2 has added. */
-    RELEASE_0_2(1);
+    RELEASE_0_2(1),
+
+    /** The S3 gateway's index journal, and data that several objects share. Other zones never meet either. */
+    INDEX_JOURNAL(2);
 
     /** The key of a daemon's level in its metadata. */
     public static final String METADATA_KEY = "spirula_format_level";

@@ -13,19 +13,21 @@ import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.store.format.OldGatewaysException;
 import io.spirula.rgw.store.rados.GatewayPools;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Opens stores that were never finalized. The operator's client sends what a gateway of an earlier release would. */
+/** Opens stores of earlier releases. The operator's client sends what a gateway of such a release would. */
 @Tag(Tier.CI)
 class StoreUpgradeTest extends GatewayStoreScenario {
     private static final String TABLE = "bucket.1";
@@ -33,7 +35,8 @@ class StoreUpgradeTest extends GatewayStoreScenario {
     private static final CellAddress CELL = new CellAddress(TableSection.CURRENT);
     private static final CellAddress SETTING = new CellAddress(TableSection.SETTING, Bytes.of("name"));
     private static final Bytes OLD = Bytes.of("setting.old");
-    private static final Bytes RECORD = Bytes.of("format/0.2");
+    private static final Bytes RECORD = Bytes.of("format/0.3");
+    private static final Bytes MARK_0_2 = Bytes.of("<format 0.2>");
 
     /** Makes the store one of release 0.1, with one entry in each table. */
     private void createOldStore() {
@@ -49,17 +52,40 @@ class StoreUpgradeTest extends GatewayStoreScenario {
         get(pool(CONTROL).operate(NOTICES, new WriteOperation().create(false).removeOmap(List.of(RECORD))));
     }
 
+    /** Makes the store one of release 0.2, or one of 0.1 that was finalized, and written since. */
+    private void createFinalizedStore() {
+        createOldStore();
+        get(pool(GatewayPools.META).setOmap(Bytes.of("table." + ROOT), finalizedShard(ROOT)));
+        get(pool(GatewayPools.INDEX).setOmap(Bytes.of("table." + TABLE), finalizedShard(TABLE)));
+        get(pool(CONTROL).setOmap(NOTICES, Map.of(Bytes.of("format/0.2"), Bytes.of("0.2"))));
+    }
+
+    private void createStoreOf(String release) {
+        if (release.equals("0.1")) {
+            createOldStore();
+        } else {
+            createFinalizedStore();
+        }
+    }
+
+    private static Map<Bytes, Bytes> finalizedShard(String table) {
+        var state = OLD_SHARD.entrySet().iterator().next();
+        List<Bytes> parts = List.of(state.getValue(), MARK_0_2);
+        return Map.of(state.getKey(), Bytes.concat(table.equals(ROOT) ? parts.reversed() : parts));
+    }
+
     private boolean insert(StoreUser by, String row) {
         return get(
                 by.store.table(TABLE).commit(new RowCompareAndSet(Bytes.of(row)).replace(CELL, null, Bytes.of(row))));
     }
 
     private boolean acceptsOldWriter(String pool, String table) {
-        return get(pool(pool)
-                .operate(
-                        Bytes.of("table." + table),
-                        new WriteOperation().compareOmap(OLD_SHARD).setOmap(OLD_SHARD))
-                .handle((_, error) -> error == null));
+        return Stream.of(OLD_SHARD, finalizedShard(table))
+                .anyMatch(state -> get(pool(pool)
+                        .operate(
+                                Bytes.of("table." + table),
+                                new WriteOperation().compareOmap(state).setOmap(state))
+                        .handle((_, error) -> error == null)));
     }
 
     private boolean isRecorded() {
@@ -81,9 +107,10 @@ class StoreUpgradeTest extends GatewayStoreScenario {
         assertThat(acceptsOldWriter(GatewayPools.META, ROOT)).isFalse();
     }
 
-    @Test
-    void theFirstGatewayFencesOldWritersAndAReaderDoesNot() {
-        createOldStore();
+    @ParameterizedTest
+    @ValueSource(strings = {"0.1", "0.2"})
+    void theFirstGatewayFencesOldWritersAndAReaderDoesNot(String release) {
+        createStoreOf(release);
         StoreUser reader = new StoreUser();
         get(reader.store.table(ROOT).read(OLD, List.of(SETTING)));
         assertThat(reader.store.isUpgradePending()).isTrue();
@@ -109,17 +136,56 @@ class StoreUpgradeTest extends GatewayStoreScenario {
     }
 
     @Test
-    void aRunningGatewayOfRelease02IsToldToDropItsCache() {
-        createOldStore();
-        get(pool(CONTROL).setOmap(NOTICES, Map.of(Bytes.of("format/0.1"), Bytes.of("0.1"))));
+    void nothingChangesUntilTheLastGatewayOfRelease02HasStopped() {
+        createFinalizedStore();
         List<Bytes> notices = new ArrayList<>();
-        get(pool(CONTROL).watch(NOTICES, notification -> {
+        var watch = get(pool(CONTROL).watch(NOTICES, notification -> {
             notices.add(notification.payload());
             notification.acknowledge(Bytes.of("0.2"));
         }));
+        StoreUser waiting = new StoreUser();
+        StoreUser otherReactor = new StoreUser();
 
-        assertUpgraded(new Gateway());
-        assertThat(notices).startsWith(Bytes.EMPTY, Bytes.EMPTY);
+        assertThatThrownBy(() -> get(waiting.store.createTable(ROOT)))
+                .hasCauseInstanceOf(OldGatewaysException.class)
+                .hasMessageContainingAll("release 0.2", "client." + operator.instanceId() + " at ", "upgrade or stop");
+        assertThatThrownBy(() -> insert(otherReactor, "a")).hasCauseInstanceOf(OldGatewaysException.class);
+        assertThat(acceptsOldWriter(GatewayPools.META, ROOT)).isTrue();
+        assertThat(acceptsOldWriter(GatewayPools.INDEX, TABLE)).isTrue();
+        assertThat(isRecorded()).isFalse();
+        assertThat(notices).as("an empty notice would clear its cache").doesNotContain(Bytes.EMPTY);
+
+        get(watch.closeAsync());
+        get(waiting.store.createTable(ROOT));
+
+        assertUpgraded(waiting);
+        get(pool(CONTROL).watch(NOTICES, notification -> notification.acknowledge(Bytes.of("0.2"))));
+        assertThat(insert(otherReactor, "a"))
+                .as("a fenced gateway blocks nobody")
+                .isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0.1", "0.2"})
+    void aWriteSucceedsAlthoughAnotherGatewayHasReplacedTheMark(String release) {
+        createStoreOf(release);
+        Gateway slow = new Gateway();
+        get(slow.store.table(TABLE).read(OLD, List.of(CELL)));
+
+        assertThat(insert(new Gateway(), "a")).isTrue();
+
+        assertThat(insert(slow, "b")).isTrue();
+        assertThat(insert(slow, "a")).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0.1", "0.2"})
+    void aShardIsRemovedWhoseMarkWasNeverRead(String release) {
+        createStoreOf(release);
+
+        get(new Gateway().store.dropTable(TABLE));
+
+        assertThat(names(pool(GatewayPools.INDEX))).doesNotContain("table." + TABLE);
     }
 
     @Test
@@ -175,12 +241,13 @@ class StoreUpgradeTest extends GatewayStoreScenario {
     void aNewerFormatIsRefused() {
         get(pool(CONTROL).setOmap(NOTICES, Map.of(Bytes.of("format/0.9"), Bytes.of("0.9"))));
 
-        assertThatThrownBy(StoreUser::new).hasMessageContainingAll("format 0.9", "up to 0.2");
+        assertThatThrownBy(StoreUser::new).hasMessageContainingAll("format 0.9", "up to 0.3");
     }
 
-    @Test
-    void aFullPoolAcceptsADeletionFromAShardWithoutAMark() {
-        createOldStore();
+    @ParameterizedTest
+    @ValueSource(strings = {"0.1", "0.2"})
+    void aFullPoolAcceptsADeletionFromAShardOfAnEarlierRelease(String release) {
+        createStoreOf(release);
         Table table = new Gateway().store.table(TABLE);
         fill(GatewayPools.INDEX, Bytes.of("table." + TABLE));
 
@@ -198,9 +265,10 @@ class StoreUpgradeTest extends GatewayStoreScenario {
         assertThat(acceptsOldWriter(GatewayPools.META, ROOT)).isFalse();
     }
 
-    @Test
-    void noGatewayStartsWithoutSpaceForTheMark() {
-        createOldStore();
+    @ParameterizedTest
+    @ValueSource(strings = {"0.1", "0.2"})
+    void noGatewayStartsWithoutSpaceForTheMark(String release) {
+        createStoreOf(release);
         fill(GatewayPools.META, Bytes.of("table." + ROOT));
 
         assertThatThrownBy(Gateway::new)

@@ -34,9 +34,9 @@ class ReleasedStoresTest {
         try (DiskCluster cluster = new DiskCluster(directory)) {
             Assertions.assertAll(StoredData.contents(cluster).stream().map(contents -> () -> exercise(contents)));
             // The store of 0.1.0 was never finalized.
-            assertThat(fencesOldGateways(cluster)).isEqualTo(release.isAtLeast("0.2.0"));
+            assertThat(hasMark(cluster, "0.2")).isEqualTo(release.isAtLeast("0.2.0"));
             try (DiskGateway east = new DiskGateway(cluster)) {
-                assertThat(fencesOldGateways(cluster)).isTrue();
+                assertThat(hasMark(cluster, "0.3")).isTrue();
                 resumeReplication(data, east);
                 exercise(new S3Contents(east));
                 if (release.isAtLeast("0.2.0")) {
@@ -129,9 +129,9 @@ class ReleasedStoresTest {
                 .isEqualTo(Round.SETTLED.data("zstd", RadosContents.SIZE).utf8());
     }
 
-    private static boolean fencesOldGateways(DiskCluster cluster) {
+    private static boolean hasMark(DiskCluster cluster, String format) {
         return cluster.rados().ioCtx(GatewayPools.META).omap(Bytes.of("table.root")).values().stream()
-                .anyMatch(value -> value.startsWith(Bytes.of("<format 0.2>")));
+                .anyMatch(value -> value.startsWith(Bytes.of("<format " + format + ">")));
     }
 
     private StoredData unpack(Release release) throws IOException {

@@ -53,10 +53,10 @@ public final class FileStore implements GatewayStore {
     /** The RocksDB key of the store's format version. It sorts before all tables. */
     static final Bytes FORMAT = Bytes.of("\0format");
 
-    static final Bytes VERSION = Bytes.of("4");
+    static final Bytes VERSION = Bytes.of("5");
 
-    /** The format of release 0.1, which has no key ring. */
-    private static final Bytes OLD_VERSION = Bytes.of("3");
+    /** The formats of releases 0.1 and 0.2. Opening such a store raises its format, so that they refuse it. */
+    private static final Set<Bytes> OLD_VERSIONS = Set.of(Bytes.of("3"), Bytes.of("4"));
 
     /** The RocksDB key that the health check writes. */
     private static final Bytes PROBE = Bytes.of("\0probe");
@@ -248,7 +248,7 @@ public final class FileStore implements GatewayStore {
 
     private static void checkFormat(Path directory, MetadataDatabase db) {
         Bytes version = db.find(FORMAT);
-        if (version == null || version.equals(OLD_VERSION)) {
+        if (version == null || OLD_VERSIONS.contains(version)) {
             if (version == null && Files.exists(directory.resolve(BLOBS))) {
                 throw DatabaseErrors.damaged(directory, "its format mark is missing", null);
             }

@@ -10,7 +10,6 @@ import io.spirula.librados.ReadOperation;
 import io.spirula.rgw.store.StoreException;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -22,10 +21,13 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class FormatRecord {
     /** The format that this release writes. Stores and operators use this name. */
-    public static final String CURRENT = "0.2";
+    public static final String CURRENT = "0.3";
 
-    /** The format that this release opens and raises. */
-    public static final String FIRST = "0.1";
+    /** The formats that this release opens. */
+    private static final Set<String> KNOWN = Set.of("0.1", "0.2", CURRENT);
+
+    /** The notification that only asks for a {@link #REPLY}. Earlier releases read it as a change of no cell. */
+    public static final Bytes QUESTION = Bytes.zeros(8);
 
     /** A gateway's reply to each notification: its level of {@link GatedFormat}. */
     public static final Bytes REPLY = Bytes.of(Integer.toString(GatedFormat.newestLevel()));
@@ -58,7 +60,7 @@ public final class FormatRecord {
     }
 
     private static String known(String format) {
-        if (!format.equals(FIRST) && !format.equals(CURRENT)) {
+        if (!KNOWN.contains(format)) {
             throw new StoreException("the S3 gateway's store has the format " + LogRateLimiter.printable(format)
                     + ", but this release knows only the formats up to " + CURRENT + ": install a newer release");
         }
@@ -76,9 +78,9 @@ public final class FormatRecord {
                 .thenRun(() -> recorded.add(CURRENT));
     }
 
-    /** Asks the running gateways, and returns the names and addresses of those that cannot read a format. */
-    public CompletableFuture<List<String>> gatewaysWithout(GatedFormat format) {
-        return io.notify(object, Bytes.EMPTY, REPLY_TIMEOUT)
+    /** Asks the running gateways, and returns the level of {@link GatedFormat} of each, by its name and address. */
+    public CompletableFuture<Map<String, Integer>> gatewayLevels() {
+        return io.notify(object, QUESTION, REPLY_TIMEOUT)
                 .thenCompose(answers -> io.listWatchers(object).thenApply(watchers -> {
                     Map<Long, String> addresses = new TreeMap<>();
                     watchers.forEach(each -> addresses.put(each.client().number(), " at " + each.addr()));
@@ -87,9 +89,9 @@ public final class FormatRecord {
                         long client = reply.watcher().client();
                         levels.put("client." + client + addresses.getOrDefault(client, ""), level(reply.payload()));
                     });
-                    return format.waitsFor(levels);
+                    return levels;
                 }))
-                .exceptionallyCompose(FutureFailures.orElse(RadosException.NotFound.class, List.of()));
+                .exceptionallyCompose(FutureFailures.orElse(RadosException.NotFound.class, Map.of()));
     }
 
     /** Gateways of release 0.1 send an empty reply, and those of 0.2 the name of their release. */

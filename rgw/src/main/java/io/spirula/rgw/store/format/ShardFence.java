@@ -8,17 +8,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
- * Keeps programs of release 0.1 from changing the shards of one pool, even if they were paused while the store's format
- * was raised. Each change of a shard compares the shard's stored state. Each write of a later release leaves a mark on
- * that state, so the comparisons of release 0.1 fail in every shard that may hold anything new.
+ * Keeps programs of earlier releases from changing the shards of one pool, even if they were paused while the store's
+ * format was raised. Each change of a shard compares the shard's stored state. Each write leaves the mark of the
+ * current format on that state, so the comparisons of earlier releases fail in every shard that may hold anything new.
  */
 public final class ShardFence {
-    private static final Bytes MARK = Bytes.of("<format 0.2>");
     private static final int KNOWN_SHARDS = 10_000;
 
-    /** The access to a marked shard that fails in release 0.1. */
+    /** The access to a marked shard that fails in earlier releases. */
     public enum Blocks {
         /** The mark follows the state, where readers ignore it. A repair would discard an unreadable index shard. */
         WRITES,
@@ -26,15 +26,25 @@ public final class ShardFence {
         READS_AND_WRITES
     }
 
-    /** The mark of a shard, as one write expects and leaves it. */
+    /** The mark on a stored state. A write replaces it only with a later one. */
     public enum Mark {
-        /** The write itself adds the mark, because a full pool may accept only writes that free space. */
-        ADDED,
-        PRESENT
+        NONE(""),
+        FORMAT_0_2("<format 0.2>"),
+        CURRENT("<format " + FormatRecord.CURRENT + ">");
+
+        private final String text;
+
+        Mark(String text) {
+            this.text = text;
+        }
     }
 
+    private static final List<Mark> MARKS = List.of(Mark.values());
+    private static final List<Bytes> TEXTS =
+            MARKS.stream().map(mark -> Bytes.of(mark.text)).toList();
+
     private final Blocks blocks;
-    private final Map<Bytes, Boolean> marked = new LruMap<>(KNOWN_SHARDS);
+    private final Map<Bytes, Mark> known = new LruMap<>(KNOWN_SHARDS);
 
     public ShardFence(Blocks blocks) {
         this.blocks = blocks;
@@ -42,45 +52,64 @@ public final class ShardFence {
 
     /** Returns a stored state without its mark. */
     public Bytes read(Bytes object, Bytes stored) {
-        int size = stored.size() - MARK.size();
         boolean isSuffix = blocks == Blocks.WRITES;
-        if (size < 0 || !stored.slice(isSuffix ? size : 0, MARK.size()).equals(MARK)) {
-            marked.remove(object);
-            return stored;
+        for (int i = MARKS.size() - 1; ; i--) { // Every state matches the empty mark.
+            Bytes text = TEXTS.get(i);
+            int size = stored.size() - text.size();
+            if (size >= 0 && stored.slice(isSuffix ? size : 0, text.size()).equals(text)) {
+                known.put(object, MARKS.get(i));
+                return stored.slice(isSuffix ? 0 : text.size(), size);
+            }
         }
-        marked.put(object, true);
-        return stored.slice(isSuffix ? 0 : MARK.size(), size);
     }
 
-    /** Returns whether a shard had the mark when it was last read or written. */
+    /** Returns whether a shard had the current mark when it was last read or written. */
     public boolean isMarked(Bytes object) {
-        return marked.containsKey(object);
+        return known.get(object) == Mark.CURRENT;
     }
 
-    /** Returns whether any shard of the pool is known to have the mark. */
+    /** Returns whether any shard of the pool is known to have the current mark. */
     public boolean hasSeenMark() {
-        return !marked.isEmpty();
+        return known.containsValue(Mark.CURRENT);
     }
 
-    /** Returns the form in which a shard stores its state. */
-    public Bytes withMark(Bytes state) {
-        return Bytes.concat(blocks == Blocks.WRITES ? List.of(state, MARK) : List.of(MARK, state));
+    /** Returns the form in which a shard with a mark stores its state. */
+    public Bytes stored(Bytes state, Mark mark) {
+        Bytes text = TEXTS.get(MARKS.indexOf(mark));
+        return Bytes.concat(blocks == Blocks.WRITES ? List.of(state, text) : List.of(text, state));
     }
 
     /**
-     * Runs a write that compares a shard's state, with or without a mark. Returns whether its comparisons held.
+     * Runs a write that compares a shard's state, whichever mark that has. Returns whether its comparisons held.
      *
-     * @param write sends the write
+     * @param readState passes the shard's stored state to {@link #read}
+     * @param write sends the write that expects a mark. It must itself replace an earlier mark, because a full pool may
+     *     accept only writes that free space.
      */
-    public CompletableFuture<Boolean> write(Bytes object, Function<Mark, CompletableFuture<Boolean>> write) {
-        if (marked.containsKey(object)) {
-            return write.apply(Mark.PRESENT);
+    public CompletableFuture<Boolean> write(
+            Bytes object, Supplier<CompletableFuture<?>> readState, Function<Mark, CompletableFuture<Boolean>> write) {
+        Mark mark = known.get(object);
+        if (mark == Mark.CURRENT) {
+            return write.apply(mark);
         }
-        // The last try expects the mark, because another gateway may add it at any time.
-        List<Mark> tries = List.of(Mark.PRESENT, Mark.ADDED, Mark.PRESENT);
+        if (mark != null) {
+            return writeFrom(mark, object, write);
+        }
+        return writeFrom(Mark.CURRENT, object, write)
+                .thenCompose(held -> held
+                        ? CompletableFuture.completedFuture(true)
+                        : readState
+                                .get()
+                                .thenCompose(x -> writeFrom(known.getOrDefault(object, Mark.NONE), object, write)));
+    }
+
+    /** Tries a mark and then each later one, because another gateway may replace the mark at any time. */
+    private CompletableFuture<Boolean> writeFrom(
+            Mark first, Bytes object, Function<Mark, CompletableFuture<Boolean>> write) {
+        List<Mark> tries = MARKS.subList(MARKS.indexOf(first), MARKS.size());
         return AsyncLoop.retry(number -> write.apply(tries.get(number)).thenApply(held -> {
             if (held) {
-                marked.put(object, true);
+                known.put(object, Mark.CURRENT);
             }
             return AttemptOutcome.doneIf(held || number == tries.size() - 1, held);
         }));

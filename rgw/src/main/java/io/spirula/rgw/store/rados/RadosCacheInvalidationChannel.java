@@ -92,7 +92,9 @@ final class RadosCacheInvalidationChannel implements CacheInvalidationChannel {
 
         @Override
         public void notified(Notification notification) {
-            receiver.accept(notification.payload());
+            if (!notification.payload().equals(FormatRecord.QUESTION)) {
+                receiver.accept(notification.payload());
+            }
             notification.acknowledge(FormatRecord.REPLY);
         }
 

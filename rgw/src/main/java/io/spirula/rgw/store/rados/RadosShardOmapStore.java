@@ -17,6 +17,7 @@ import io.spirula.librados.WriteOperation;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.TableRevision;
 import io.spirula.rgw.store.format.ShardFence;
+import io.spirula.rgw.store.format.ShardFence.Mark;
 import io.spirula.rgw.store.rados.omap.OmapKeys;
 import io.spirula.rgw.store.rados.omap.ShardOmapStore;
 import io.spirula.rgw.store.rados.omap.ShardState;
@@ -29,9 +30,15 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
-/** Reads and writes the omaps of table shards, which are objects in a RADOS pool. */
-record RadosShardOmapStore(AsyncIoCtx io, ShardFence fence) implements ShardOmapStore {
+/**
+ * Reads and writes the omaps of table shards, which are objects in a RADOS pool.
+ *
+ * @param admission precedes each change, and fails while the store must keep its earlier format
+ */
+record RadosShardOmapStore(AsyncIoCtx io, ShardFence fence, Supplier<CompletableFuture<Void>> admission)
+        implements ShardOmapStore {
     /**
      * The RADOS version of an index shard's object, used to check whether a cached listing is still current. Every
      * write raises the version, even a write that recreates a removed object.
@@ -96,7 +103,7 @@ record RadosShardOmapStore(AsyncIoCtx io, ShardFence fence) implements ShardOmap
 
     @Override
     public CompletableFuture<Boolean> create(Bytes object, Map<Bytes, Bytes> omap) {
-        return change(object, new WriteOperation().create(true).setOmap(withMark(omap)), Errno.EEXIST);
+        return change(object, new WriteOperation().create(true).setOmap(withMark(omap, Mark.CURRENT)), Errno.EEXIST);
     }
 
     @Override
@@ -106,10 +113,10 @@ record RadosShardOmapStore(AsyncIoCtx io, ShardFence fence) implements ShardOmap
             return change(
                     object, withChanges(new WriteOperation().compareOmap(write.expected()), write), Errno.ECANCELED);
         }
-        return fence.write(object, mark -> {
+        return fence.write(object, () -> readMark(object), mark -> {
             WriteOperation op = expecting(write.expected(), mark);
-            if (mark == ShardFence.Mark.ADDED) {
-                op.setOmap(Map.of(OmapKeys.STATE, fence.withMark(state)));
+            if (mark != Mark.CURRENT) {
+                op.setOmap(Map.of(OmapKeys.STATE, fence.stored(state, Mark.CURRENT)));
             }
 
             return change(object, withChanges(op, write), Errno.ECANCELED);
@@ -121,7 +128,7 @@ record RadosShardOmapStore(AsyncIoCtx io, ShardFence fence) implements ShardOmap
             op.removeOmap(write.removed());
         }
         write.removedRanges().forEach(range -> op.removeOmapRange(range.from(), range.to()));
-        write.batches().forEach(batch -> op.setOmap(withMark(batch)));
+        write.batches().forEach(batch -> op.setOmap(withMark(batch, Mark.CURRENT)));
         return op;
     }
 
@@ -129,21 +136,28 @@ record RadosShardOmapStore(AsyncIoCtx io, ShardFence fence) implements ShardOmap
     public CompletableFuture<Boolean> remove(Bytes object, ShardState state) {
         Map<Bytes, Bytes> expected = Map.of(OmapKeys.STATE, state.encode());
         return fence.write(
-                object, mark -> change(object, expecting(expected, mark).remove(), Errno.ECANCELED));
+                object,
+                () -> readMark(object),
+                mark -> change(object, expecting(expected, mark).remove(), Errno.ECANCELED));
     }
 
-    private WriteOperation expecting(Map<Bytes, Bytes> pairs, ShardFence.Mark mark) {
-        return new WriteOperation().compareOmap(mark == ShardFence.Mark.PRESENT ? withMark(pairs) : pairs);
+    /** Lets the fence see a shard's mark. If the read fails, the fence tries all marks. */
+    private CompletableFuture<?> readMark(Bytes object) {
+        return state(object).exceptionally(x -> ShardState.INITIAL);
+    }
+
+    private WriteOperation expecting(Map<Bytes, Bytes> pairs, Mark mark) {
+        return new WriteOperation().compareOmap(withMark(pairs, mark));
     }
 
     /** Returns omap pairs with the shard's state in its stored form. */
-    private Map<Bytes, Bytes> withMark(Map<Bytes, Bytes> pairs) {
+    private Map<Bytes, Bytes> withMark(Map<Bytes, Bytes> pairs, Mark mark) {
         Bytes state = pairs.get(OmapKeys.STATE);
         if (state == null) {
             return pairs;
         }
         Map<Bytes, Bytes> stored = new HashMap<>(pairs);
-        stored.put(OmapKeys.STATE, fence.withMark(state));
+        stored.put(OmapKeys.STATE, fence.stored(state, mark));
         return stored;
     }
 
@@ -180,7 +194,9 @@ record RadosShardOmapStore(AsyncIoCtx io, ShardFence fence) implements ShardOmap
      * the pool is full.
      */
     private CompletableFuture<Boolean> change(Bytes object, WriteOperation op, int refusal) {
-        return RawOperations.operate(io, object, op, OsdOp.FLAG_FULL_TRY)
-                .handle((result, error) -> RadosErrors.succeeded(error, refusal));
+        return admission
+                .get()
+                .thenCompose(x -> RawOperations.operate(io, object, op, OsdOp.FLAG_FULL_TRY)
+                        .handle((result, error) -> RadosErrors.succeeded(error, refusal)));
     }
 }

@@ -26,6 +26,7 @@ import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.copy.CopyPools;
 import io.spirula.rgw.store.copy.RadosMetadataCopy;
 import io.spirula.rgw.store.format.FormatRecord;
+import io.spirula.rgw.store.format.OldGatewaysException;
 import io.spirula.rgw.store.format.ShardFence;
 import io.spirula.rgw.store.rados.omap.ShardOmapStore;
 import java.time.Duration;
@@ -87,13 +88,14 @@ public final class RadosStore implements GatewayStore {
         this.osdMap = () -> ClusterAccess.osdMap(client);
         this.context = new RadosStoreContext(environment.reactor(), environment.random(), settings, resharder);
         this.pools = pools;
-        this.metaShards =
-                new RadosShardOmapStore(pool(GatewayPools.META), new ShardFence(ShardFence.Blocks.READS_AND_WRITES));
-        this.indexShards = new RadosShardOmapStore(pool(GatewayPools.INDEX), new ShardFence(ShardFence.Blocks.WRITES));
+        this.metaShards = new RadosShardOmapStore(
+                pool(GatewayPools.META), new ShardFence(ShardFence.Blocks.READS_AND_WRITES), this::admitWrite);
+        this.indexShards = new RadosShardOmapStore(
+                pool(GatewayPools.INDEX), new ShardFence(ShardFence.Blocks.WRITES), this::admitWrite);
         this.notices = new RadosCacheInvalidationChannel(
                 pool(GatewayPools.CONTROL), context.reactor(), context.random(), resharder.background());
         this.upgrade = new RadosStoreUpgrade(
-                new FormatRecord(control, RadosCacheInvalidationChannel.OBJECT), metaShards, notices);
+                new FormatRecord(control, RadosCacheInvalidationChannel.OBJECT), metaShards, indexShards, notices);
         this.metadataCopy = new RadosMetadataCopy(
                 new RadosMetadataCopy.Driver(
                         this,
@@ -148,7 +150,7 @@ public final class RadosStore implements GatewayStore {
     }
 
     private CompletableFuture<RadosStore> start() {
-        return context.call(() -> upgrade.detect(indexShards)).thenApply(x -> this);
+        return context.call(upgrade::detect).thenApply(x -> this);
     }
 
     /** Returns whether no gateway had used the pools when this driver opened them. */
@@ -156,9 +158,18 @@ public final class RadosStore implements GatewayStore {
         return upgrade.wasEmpty();
     }
 
-    /** Returns whether the store still has the format of release 0.1. Creating the root table raises it. */
+    /** Returns whether the store still has the format of an earlier release. Creating the root table raises it. */
     public boolean isUpgradePending() {
         return upgrade.isPending();
+    }
+
+    /** Fails with an {@link OldGatewaysException} while gateways of an earlier release serve the store. */
+    public CompletableFuture<Void> requireNoOldGateway() {
+        return context.call(upgrade::requireNoOldGateway);
+    }
+
+    private CompletableFuture<Void> admitWrite() {
+        return upgrade.admitWrite();
     }
 
     private AsyncIoCtx pool(String name) {

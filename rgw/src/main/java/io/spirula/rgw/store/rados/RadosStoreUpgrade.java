@@ -2,7 +2,6 @@ package io.spirula.rgw.store.rados;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.spirula.common.admin.GatedFormat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
@@ -13,6 +12,7 @@ import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.store.CacheInvalidationChannel;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.format.FormatRecord;
+import io.spirula.rgw.store.format.OldGatewaysException;
 import io.spirula.rgw.store.format.ShardFence;
 import io.spirula.rgw.store.rados.omap.ShardOmapStore;
 import io.spirula.rgw.store.rados.omap.ShardWrite;
@@ -20,10 +20,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Finds the format of a store, and raises that of release 0.1 before this driver writes anything. The format is raised
- * once the root table's first shard has the mark of {@link ShardFence}: no program of release 0.1 starts from then on,
- * and running gateways of release 0.2 switch within seconds. Each step may be repeated, also by several gateways at
- * once. The record comes last, so the next gateway completes what a crash has interrupted.
+ * Finds the format of a store, and raises that of an earlier release before this driver writes anything. The format is
+ * raised once the root table's first shard has the current mark of {@link ShardFence}: no program of an earlier release
+ * starts from then on. Each step may be repeated, also by several gateways at once. The record comes last, so the next
+ * gateway completes what a crash has interrupted.
  */
 final class RadosStoreUpgrade {
     private static final Bytes ROOT = ShardMap.firstObject(GatewayMetadata.ROOT);
@@ -31,22 +31,31 @@ final class RadosStoreUpgrade {
 
     private final FormatRecord record;
     private final RadosShardOmapStore meta;
+    private final RadosShardOmapStore index;
     private final CacheInvalidationChannel notices;
     private volatile boolean wasEmpty;
     private volatile boolean isPending;
 
-    /** Creates the upgrade of a store, whose metadata pool has the shards {@code meta}. */
-    RadosStoreUpgrade(FormatRecord record, RadosShardOmapStore meta, CacheInvalidationChannel notices) {
+    /** Whether the last look for gateways of earlier releases has found none. */
+    private boolean isAlone;
+
+    /** Creates the upgrade of a store from the shards of its metadata pool and of its index pool. */
+    RadosStoreUpgrade(
+            FormatRecord record,
+            RadosShardOmapStore meta,
+            RadosShardOmapStore index,
+            CacheInvalidationChannel notices) {
         this.record = record;
         this.meta = meta;
+        this.index = index;
         this.notices = notices;
     }
 
     /** Learns the format without writing anything. */
-    CompletableFuture<Void> detect(RadosShardOmapStore index) {
+    CompletableFuture<Void> detect() {
         return record.load()
                 .thenCompose(isRecorded -> isReadable(meta, ROOT)
-                        .thenCompose(hasRoot -> isRecorded || hasRoot ? completedFuture(true) : hasShards(index)))
+                        .thenCompose(hasRoot -> isRecorded || hasRoot ? completedFuture(true) : hasShards()))
                 .thenAccept(exists -> {
                     wasEmpty = !exists;
                     isPending = exists
@@ -72,7 +81,7 @@ final class RadosStoreUpgrade {
     }
 
     /** Tells a new store from one that has lost its metadata. Returns whether the index pool has shards. */
-    private static CompletableFuture<Boolean> hasShards(RadosShardOmapStore index) {
+    private CompletableFuture<Boolean> hasShards() {
         return AsyncLoop.<ObjectCursor, List<ListedObject>>iterate(
                         ObjectCursor.START,
                         cursor -> index.io()
@@ -86,21 +95,25 @@ final class RadosStoreUpgrade {
     }
 
     /**
-     * Fails while gateways of release 0.1 still serve this store. The marks would make them fail all requests, although
-     * they answer health probes, and nothing could undo that.
+     * Fails while gateways of an earlier release still serve this store. The marks would make them fail all requests,
+     * although they answer health probes, and nothing could undo that.
      */
     CompletableFuture<Void> requireNoOldGateway() {
-        return !isPending
-                ? CompletableFuture.allOf()
-                : record.gatewaysWithout(GatedFormat.RELEASE_0_2)
-                        .thenAccept(old -> {
-                            if (!old.isEmpty()) {
-                                throw new StoreException("gateways of release 0.1 are running ("
-                                        + String.join(", ", old) + "), so nothing was changed: "
-                                        + GatedFormat.WAY_FROM_0_1);
-                            }
-                        })
-                        .handle(RadosErrors::translate);
+        if (!isPending) {
+            return CompletableFuture.allOf();
+        }
+        isAlone = false;
+        return detect() // Another driver may have raised the format meanwhile.
+                .thenCompose(x -> isPending
+                        ? record.gatewayLevels().thenAccept(OldGatewaysException::throwIfAny)
+                        : CompletableFuture.allOf())
+                .thenRun(() -> isAlone = true)
+                .handle(RadosErrors::translate);
+    }
+
+    /** Guards the change of a shard. Even a reader makes such changes, as when it completes an interrupted split. */
+    CompletableFuture<Void> admitWrite() {
+        return isAlone ? CompletableFuture.allOf() : requireNoOldGateway();
     }
 
     /** Raises the format of a store whose root table exists. Only the first mark must find space. */
@@ -117,8 +130,9 @@ final class RadosStoreUpgrade {
 
     private static CompletableFuture<Void> explainIfFull(Throwable error) {
         StoreException failure = RadosErrors.of(error);
-        String advice = "there is no space to convert the store of release 0.1: raise the pool's quota or the full"
-                + " ratio once, until a gateway has started (" + failure.getMessage() + ")";
+        String advice =
+                "there is no space to convert the store of an earlier release: raise the pool's quota or the full"
+                        + " ratio once, until a gateway has started (" + failure.getMessage() + ")";
         return CompletableFuture.failedFuture(
                 failure instanceof StoreException.Full ? new StoreException.Full(advice) : failure);
     }

@@ -26,6 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FileStoreTest extends GatewayStoreContract {
     private static final NettyReactor REACTOR = NettyReactor.start("file-store-test");
@@ -188,18 +190,37 @@ class FileStoreTest extends GatewayStoreContract {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"3", "4"})
+    void theFormatOfAnEarlierReleaseIsRaised(String format) throws Exception {
+        Path directory = temp.resolve("old");
+        open(directory).close();
+        DamageLog log = new DamageLog(directory, REACTOR.clock());
+        try (MetadataDatabase db = MetadataDatabase.open(directory, false, log);
+                CommitBatch batch = new CommitBatch(db)) {
+            batch.put(FileStore.FORMAT, Bytes.of(format));
+            batch.write();
+        }
+
+        open(directory).close();
+
+        try (MetadataDatabase db = MetadataDatabase.open(directory, false, log)) {
+            assertThat(db.find(FileStore.FORMAT)).isEqualTo(Bytes.of("5"));
+        }
+    }
+
     @Test
     void aStoreOfAnotherFormatIsRefused() throws Exception {
         Path directory = temp.resolve("other");
         open(directory).close();
         try (MetadataDatabase db = MetadataDatabase.open(directory, false, new DamageLog(directory, REACTOR.clock()));
                 CommitBatch batch = new CommitBatch(db)) {
-            batch.put(FileStore.FORMAT, Bytes.of("5"));
+            batch.put(FileStore.FORMAT, Bytes.of("6"));
             batch.write();
         }
         assertThatThrownBy(() -> open(directory))
                 .hasMessage("the store in '" + directory
-                        + "' has format 5, this program understands 4: use the program that wrote it");
+                        + "' has format 6, this program understands 5: use the program that wrote it");
     }
 
     @Test
