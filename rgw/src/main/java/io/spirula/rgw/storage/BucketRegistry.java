@@ -8,7 +8,6 @@ import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.AttemptOutcome;
 import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.pack.ConversionProgress;
 import io.spirula.rgw.store.CachedTable;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.GatewayStore;
@@ -20,12 +19,16 @@ import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.DeferredFailure;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +61,9 @@ public final class BucketRegistry {
     private final CachedTable cache;
     private final IdGenerator names;
     private final Function<Bucket, CompletableFuture<Void>> checkOtherZones;
+
+    /** The placeholders that earlier creations have listed as new, so that later ones can use their ids. */
+    private final Deque<Bucket> reserved = new ConcurrentLinkedDeque<>();
 
     BucketRegistry(
             GatewayStore store,
@@ -98,39 +104,53 @@ public final class BucketRegistry {
     }
 
     /**
-     * Creates a bucket.
+     * Creates a bucket. Its id is listed as new from before its index exists until the bucket does, so that a crash in
+     * between leaves nothing behind. The final commit lists another id, which saves the next creation a commit.
      *
      * @param draft the bucket, whose id and time of creation are replaced
      * @return the new bucket, or null if the name is taken
      */
     public CompletableFuture<@Nullable Bucket> create(Bucket draft) {
-        Bucket bucket = draft.copy(draft.name(), names.unique(), names.now());
-        CellAddress cell = cell(bucket.tenant(), bucket.name());
-        return table.read(ROW, List.of(cell)).thenCompose(cells -> {
+        CellAddress cell = cell(draft.tenant(), draft.name());
+        Instant oldest = names.now().minus(LONGEST_CREATION.dividedBy(2));
+        reserved.removeIf(old -> old.created().isBefore(oldest));
+        Bucket placeholder = Objects.requireNonNullElseGet(reserved.poll(), () -> newPlaceholder(draft));
+        CellAddress listing = listed(NEW, placeholder);
+        return table.read(ROW, List.of(cell, listing)).thenCompose(cells -> {
             if (cells.containsKey(cell)) {
                 return CompletableFuture.completedFuture(null);
             }
-            // The table is listed as new until the bucket exists, so that a crash in between leaves nothing behind.
-            Bytes value = Bucket.CODEC.toBytes(bucket);
-            return table.commit(new RowCompareAndSet(ROW).put(listed(NEW, bucket), value))
-                    .thenCompose(x -> CompletableFuture.allOf(createIndex(bucket), evictNamesake(bucket)))
-                    .thenCompose(x -> table.commit(new RowCompareAndSet(ROW)
-                            .replace(cell, null, value)
-                            .put(owned(bucket), Bytes.EMPTY)
-                            .remove(listed(NEW, bucket), value)))
-                    .thenCompose(held -> held
-                            ? CompletableFuture.completedFuture(bucket)
-                            : abandon(bucket).thenApply(x -> null));
+            // Garbage collection may have abandoned a reserved id, and a secondary zone reserves none.
+            return cells.containsKey(listing) ? create(draft, placeholder) : listAndCreate(draft);
         });
     }
 
-    /** Creates the index of a new bucket, which has nothing to convert. */
-    private CompletableFuture<Boolean> createIndex(Bucket bucket) {
+    private CompletableFuture<@Nullable Bucket> listAndCreate(Bucket draft) {
+        Bucket placeholder = newPlaceholder(draft);
+        return table.commit(new RowCompareAndSet(ROW).put(listed(NEW, placeholder), Bucket.CODEC.toBytes(placeholder)))
+                .thenCompose(x -> create(draft, placeholder));
+    }
 
-        return store.createTable(bucket.table())
-                .thenCompose(unused -> store.keepsPacks()
-                        ? new ConversionProgress(store.table(bucket.table())).save(null, ConversionProgress.DONE)
-                        : CompletableFuture.completedFuture(false));
+    private CompletableFuture<@Nullable Bucket> create(Bucket draft, Bucket placeholder) {
+        Bucket bucket = draft.copy(draft.name(), placeholder.id(), names.now());
+        Bucket next = newPlaceholder(draft);
+        return CompletableFuture.allOf(store.createTable(bucket.table()), evictNamesake(bucket))
+                .thenCompose(x -> table.commit(new RowCompareAndSet(ROW)
+                        .replace(cell(bucket.tenant(), bucket.name()), null, Bucket.CODEC.toBytes(bucket))
+                        .put(owned(bucket), Bytes.EMPTY)
+                        .remove(listed(NEW, placeholder), Bucket.CODEC.toBytes(placeholder))
+                        .put(listed(NEW, next), Bucket.CODEC.toBytes(next))))
+                .thenCompose(held -> {
+                    if (!held) {
+                        return abandon(placeholder).thenApply(x -> null);
+                    }
+                    reserved.add(next);
+                    return CompletableFuture.completedFuture(bucket);
+                });
+    }
+
+    private Bucket newPlaceholder(Bucket draft) {
+        return draft.copy(draft.name(), names.unique(), names.now());
     }
 
     /**
@@ -462,14 +482,22 @@ public final class BucketRegistry {
     }
 
     /**
-     * Removes a deleted bucket from the garbage collection list, after its index table was dropped. Creates the table
-     * again if another zone has brought the bucket back meanwhile.
+     * Removes deleted buckets from the garbage collection list in one commit, after their index tables were dropped.
+     * Creates a table again if another zone has brought its bucket back meanwhile.
      */
-    CompletableFuture<Void> forget(Bucket bucket) {
-        return findAgain(bucket)
-                .thenCompose(revived -> revived != null ? store.createTable(bucket.table()) : CompletableFuture.allOf())
-                .thenCompose(x -> table.commit(new RowCompareAndSet(ROW).remove(listed(DROPPED, bucket))))
-                .thenAccept(x -> {});
+    CompletableFuture<Void> forget(List<Bucket> dropped) {
+        RowCompareAndSet change = new RowCompareAndSet(ROW);
+        dropped.forEach(bucket -> change.remove(listed(DROPPED, bucket)));
+        return AsyncLoop.each(
+                        dropped,
+                        PARALLEL_READS,
+                        bucket -> findAgain(bucket)
+                                .thenCompose(revived -> revived != null
+                                        ? store.createTable(bucket.table())
+                                        : CompletableFuture.allOf()))
+                .thenCompose(x -> dropped.isEmpty()
+                        ? CompletableFuture.allOf()
+                        : table.commit(change).thenAccept(y -> {}));
     }
 
     /**
@@ -545,6 +573,15 @@ public final class BucketRegistry {
         Bytes value = Bucket.CODEC.toBytes(orphan);
         RowCompareAndSet change = new RowCompareAndSet(ROW).remove(listed(ORPHAN, orphan), value);
         return table.commit(drop ? change.put(listed(DROPPED, orphan), value) : change);
+    }
+
+    /** Returns whether a change only creates or deletes a bucket, or updates the lists of such buckets. */
+    public static boolean isCreationOrDeletion(RowCompareAndSet change) {
+        List<TableSection> sections =
+                change.values().keySet().stream().map(CellAddress::section).toList();
+        return change.row().equals(ROW)
+                && sections.contains(TableSection.SETTING)
+                && Collections.frequency(sections, TableSection.BUCKET) <= 1;
     }
 
     /** Returns the key of the table row that holds the metadata of all buckets. */

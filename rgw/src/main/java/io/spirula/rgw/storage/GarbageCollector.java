@@ -27,6 +27,7 @@ import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.DeferredFailure;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,6 +51,7 @@ public record GarbageCollector(
         GatewayStore store, BucketRegistry buckets, ActiveDownloads downloads, Clock clock, Duration delay) {
     private static final Logger LOG = LoggerFactory.getLogger(GarbageCollector.class);
     private static final int PAGE = 1000;
+    private static final int FORGOTTEN_AT_ONCE = 100;
 
     /** More than any upload or transfer adds to the grace period. */
     private static final Duration LONGEST_TRANSFER = Duration.ofDays(4);
@@ -98,12 +100,14 @@ public record GarbageCollector(
                         }
                     });
         });
+        List<Bucket> gone = new ArrayList<>();
         Function<Bucket, CompletableFuture<Void>> dropper =
                 bucket -> collectDropped(bucket, due).thenCompose(c -> {
                     tally.add(c);
-                    return c.waiting > 0 ? CompletableFuture.completedFuture(null) : dropIndex(bucket);
+                    return c.waiting > 0 ? CompletableFuture.completedFuture(null) : dropIndex(bucket, gone);
                 });
-        return inAnyCase(existing, () -> buckets.eachDropped(due, dropper)).thenApply(x -> tally.total());
+        return inAnyCase(existing, () -> inAnyCase(buckets.eachDropped(due, dropper), () -> buckets.forget(gone)))
+                .thenApply(x -> tally.total());
     }
 
     /** Returns the time between two calls of {@link #postponeForDownloads}, given the delay of garbage collection. */
@@ -161,8 +165,8 @@ public record GarbageCollector(
         return downloads.needsAny(row, BlobRef.ids(garbage.blobs()));
     }
 
-    /** Drops the index of a deleted bucket, unless it still has events to deliver. */
-    private CompletableFuture<Void> dropIndex(Bucket bucket) {
+    /** Drops the index of a deleted bucket, unless it still has events to deliver. Adds it to a batch. */
+    private CompletableFuture<Void> dropIndex(Bucket bucket, List<Bucket> gone) {
         return new ObjectChangeLog(store.table(bucket.table()))
                 .hasEvents()
                 .exceptionallyCompose(FutureFailures.orElse(StoreException.Damaged.class, false))
@@ -172,7 +176,10 @@ public record GarbageCollector(
                         : buckets.evictDeleted(bucket)
                                 .thenCompose(x -> store.dropTable(bucket.rebuildTable()))
                                 .thenCompose(x -> store.dropTable(bucket.table()))
-                                .thenCompose(x -> buckets.forget(bucket)));
+                                .thenRun(() -> gone.add(bucket))
+                                .thenCompose(x -> gone.size() < FORGOTTEN_AT_ONCE
+                                        ? CompletableFuture.allOf()
+                                        : buckets.forget(List.copyOf(gone)).whenComplete((y, error) -> gone.clear())));
     }
 
     /** Runs {@code second} after {@code first} has completed, even if it failed. Fails if either fails. */

@@ -8,6 +8,7 @@ import io.spirula.rgw.storage.User;
 import io.spirula.rgw.storage.UserSettingNames;
 import io.spirula.rgw.xml.XmlElement;
 import java.time.Duration;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +35,23 @@ class AccountingTest {
         s3.slow.release();
         s3.reactor.runUntil(Duration.ZERO, responses.getLast()::isDone);
         assertThat(responses).map(r -> S3Fixture.read(r.join()).code()).containsExactly("", "", "TooManyBuckets");
+    }
+
+    @Test
+    void requestsFarFromTheLimitRunConcurrentlyAndStillStopAtIt() {
+        User carol = s3.user("carol");
+        s3.gateway.users().replace(carol, carol.withMaxBuckets(40)).join();
+        s3.slow.holdsChanges = true;
+        var responses = IntStream.range(0, 100)
+                .mapToObj(n -> s3.start("carol", "PUT", "/bucket" + n, ""))
+                .toList();
+        s3.reactor.advance(Duration.ZERO);
+        s3.slow.release();
+        s3.reactor.runUntil(Duration.ZERO, () -> responses.stream().allMatch(response -> response.isDone()));
+        assertThat(responses)
+                .filteredOn(r -> S3Fixture.read(r.join()).code().equals("TooManyBuckets"))
+                .hasSize(60);
+        assertThat(s3.gateway.buckets().owned("carol", "", 100).join()).hasSize(40);
     }
 
     @Test

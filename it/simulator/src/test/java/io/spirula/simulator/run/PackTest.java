@@ -18,7 +18,6 @@ import io.spirula.rgw.auth.Authenticator;
 import io.spirula.rgw.backtrace.BlobAddress;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.iam.CredentialLookup;
-import io.spirula.rgw.pack.ConversionProgress;
 import io.spirula.rgw.pack.PackNote;
 import io.spirula.rgw.pack.PackSlot;
 import io.spirula.rgw.pack.PackStore;
@@ -667,8 +666,6 @@ class PackTest {
                         .commit(new RowCompareAndSet(Bytes.of(key))
                                 .remove(PackNote.Unpacked.cell(find(key).order())))));
 
-        assertThat(get(new ConversionProgress(s3.layer.storage().index(bucket())).save(ConversionProgress.DONE, null)))
-                .isTrue();
         get(s3.packs.convert());
         maintainAfter(10);
         assertThat(names(GatewayPools.DATA)).isEmpty();

@@ -30,6 +30,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -44,6 +45,9 @@ public final class CreateBucket implements S3Operation {
 
     /** Matches invalid bucket names: those with "..", ".-" or "-.", and those that look like an IP address. */
     private static final Pattern REFUSED = Pattern.compile("\\.\\.|\\.-|-\\.|^([0-9]{1,3}\\.){3}[0-9]{1,3}$");
+
+    /** The number of buckets that a gateway creates at once for an owner with a bucket limit. */
+    private static final int LANES = 32;
 
     private final BucketRegistry buckets;
     private final MultisiteLink multisite;
@@ -167,9 +171,31 @@ public final class CreateBucket implements S3Operation {
         if (call.found() != null) {
             return CompletableFuture.completedFuture(existing(call.found(), draft));
         }
-        // Serialized per owner, so that concurrent requests cannot exceed the bucket limit.
-        return queues.ofTable("new buckets")
-                .add(Bytes.of(user.id()), () -> checkLimit(call, user).thenCompose(x -> create(draft)));
+        int limit = user.maxBuckets();
+        S3Error.TOO_MANY_BUCKETS.throwIf(limit < 0);
+        if (limit == 0) { // no limit
+            return create(draft);
+        }
+        // A creation holds one lane, or all lanes near the limit, so that concurrent requests cannot exceed it.
+        int lane = Math.floorMod(draft.name().hashCode(), LANES);
+        return holding(user, lane, lane, () -> createIfAtMost(limit - LANES, user, draft))
+                .thenCompose(created -> created.isPresent()
+                        ? CompletableFuture.completedFuture(created)
+                        : holding(user, 0, LANES - 1, () -> createIfAtMost(limit - 1, user, draft)))
+                .thenApply(created -> S3Error.TOO_MANY_BUCKETS.throwIfNull(created.orElse(null)));
+    }
+
+    private <T> CompletableFuture<T> holding(User owner, int lane, int lastLane, Supplier<CompletableFuture<T>> work) {
+        return queues.ofTable("new buckets " + lane)
+                .add(Bytes.of(owner.id()), lane == lastLane ? work : () -> holding(owner, lane + 1, lastLane, work));
+    }
+
+    /** Creates a bucket, unless its owner has more than {@code max} buckets. */
+    private CompletableFuture<Optional<Response>> createIfAtMost(int max, User owner, Bucket draft) {
+        return buckets.owned(owner.id(), "", Math.max(1, max + 1))
+                .thenCompose(names -> names.size() > max
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : create(draft).thenApply(Optional::of));
     }
 
     private CompletableFuture<Response> create(Bucket draft) {
@@ -214,15 +240,5 @@ public final class CreateBucket implements S3Operation {
 
     private static Response located(String name) {
         return Response.of(200).with("location", "/" + name);
-    }
-
-    private static CompletableFuture<Void> checkLimit(RequestContext call, User user) {
-        S3Error.TOO_MANY_BUCKETS.throwIf(user.maxBuckets() < 0);
-        if (user.maxBuckets() == 0) { // no limit
-            return CompletableFuture.completedFuture(null);
-        }
-        return call.buckets().owned(user.id(), "", user.maxBuckets()).thenAccept(names -> {
-            S3Error.TOO_MANY_BUCKETS.throwIf(names.size() >= user.maxBuckets());
-        });
     }
 }

@@ -7,6 +7,7 @@ import io.spirula.common.env.Reactor;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
 import io.spirula.librados.AsyncIoCtx;
+import io.spirula.rgw.storage.BucketRegistry;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.MetadataCopy;
@@ -30,6 +31,9 @@ import java.util.stream.Stream;
 public final class RadosMetadataCopy implements MetadataCopy {
     /** The longest wait of a change for the data pool. The journal has the change by then. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    /** The time for which creations and deletions of buckets gather in the journal, to share one drain. */
+    private static final Duration DRAIN_DELAY = Duration.ofSeconds(2);
 
     /** The time without progress after which another gateway replaces the one that writes a snapshot. */
     private static final Duration LEASE = Duration.ofMinutes(1);
@@ -66,6 +70,7 @@ public final class RadosMetadataCopy implements MetadataCopy {
     private CompletableFuture<Void> lastDrain = CompletableFuture.allOf();
 
     private boolean isDrainQueued;
+    private boolean isDrainScheduled;
 
     /** True if the data pool has been too slow since its last answer, so that changes do not wait for it. */
     private boolean isLagging;
@@ -95,9 +100,19 @@ public final class RadosMetadataCopy implements MetadataCopy {
     }
 
     private CompletableFuture<Boolean> commit(RowCompareAndSet change) {
-        return journaled
-                .commit(change)
-                .thenCompose(held -> held ? awaitBriefly(nextDrain()).thenApply(x -> true) : completedFuture(held));
+        return journaled.commit(change).thenCompose(held -> {
+            if (held && !BucketRegistry.isCreationOrDeletion(change)) {
+                return awaitBriefly(nextDrain()).thenApply(x -> true);
+            }
+            if (held && !isDrainScheduled) {
+                isDrainScheduled = true;
+                driver.reactor().schedule(DRAIN_DELAY, () -> {
+                    isDrainScheduled = false;
+                    lastDrain = nextDrain();
+                });
+            }
+            return completedFuture(held);
+        });
     }
 
     /** Returns the end of a drain that starts after this call. Concurrent changes share it. */

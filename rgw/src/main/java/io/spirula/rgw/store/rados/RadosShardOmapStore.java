@@ -115,10 +115,12 @@ record RadosShardOmapStore(AsyncIoCtx io, ShardFence fence, Supplier<Completable
         }
         return fence.write(object, () -> readMark(object), mark -> {
             WriteOperation op = expecting(write.expected(), mark);
+            if (write.expectedVersion() != 0) {
+                op.assertVersion(write.expectedVersion());
+            }
             if (mark != Mark.CURRENT) {
                 op.setOmap(Map.of(OmapKeys.STATE, fence.stored(state, Mark.CURRENT)));
             }
-
             return change(object, withChanges(op, write), Errno.ECANCELED);
         });
     }
@@ -190,13 +192,14 @@ record RadosShardOmapStore(AsyncIoCtx io, ShardFence fence, Supplier<Completable
     }
 
     /**
-     * Runs a write operation. Returns false if it fails with the errno {@code refusal}. Fails, instead of blocking, if
-     * the pool is full.
+     * Runs a write operation. Returns false if it fails with the errno {@code refusal}, or expects an older version.
+     * Fails, instead of blocking, if the pool is full.
      */
     private CompletableFuture<Boolean> change(Bytes object, WriteOperation op, int refusal) {
         return admission
                 .get()
                 .thenCompose(x -> RawOperations.operate(io, object, op, OsdOp.FLAG_FULL_TRY)
-                        .handle((result, error) -> RadosErrors.succeeded(error, refusal)));
+                        .handle((result, error) -> (error == null || RadosErrors.errno(error) != Errno.ERANGE)
+                                && RadosErrors.succeeded(error, refusal)));
     }
 }

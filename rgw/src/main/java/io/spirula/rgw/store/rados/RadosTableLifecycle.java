@@ -25,6 +25,7 @@ record RadosTableLifecycle(ShardOmapStore objects, Bytes first) {
     private static final Map<Bytes, Bytes> IS_NEW = Map.of(OmapKeys.STATE, ShardState.INITIAL.encode());
 
     private static final ShardState REMOVED = new ShardState(Phase.DROPPED, null, null);
+    private static final List<ShardState> ONLY_SHARD = List.of(ShardState.INITIAL, ShardState.INITIAL.in(Phase.SEALED));
 
     RadosTableLifecycle(ShardOmapStore objects, String table) {
         this(objects, ShardMap.firstObject(table));
@@ -44,9 +45,13 @@ record RadosTableLifecycle(ShardOmapStore objects, Bytes first) {
 
     /** Removes the table. A table of one shard without overflow segments needs one write. */
     CompletableFuture<Void> drop() {
-        return segments(first)
-                .thenCompose(found ->
-                        found.isEmpty() ? objects.remove(first, ShardState.INITIAL) : ShortCircuitSteps.done(false))
+        return objects.state(first)
+                .exceptionallyCompose(FutureFailures.orElse(StoreException.Damaged.class, REMOVED))
+                .thenCompose(state -> ONLY_SHARD.contains(state)
+                        ? segments(first)
+                                .thenCompose(found ->
+                                        found.isEmpty() ? objects.remove(first, state) : ShortCircuitSteps.done(false))
+                        : ShortCircuitSteps.done(false))
                 .thenCompose(removed -> removed ? CompletableFuture.allOf() : dropAll())
                 .exceptionallyCompose(RadosErrors.ifMissing(CompletableFuture::allOf));
     }

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Seals a table if one of its sections is empty:
+ * Seals a table if one of its sections is empty. A table of one idle shard needs one write. The steps for others are:
  *
  * <ol>
  *   <li>mark all shards as SEALING, from the first to the last: from here on, changes wait;
@@ -46,6 +46,21 @@ final class TableSealer {
 
     /** Seals the table if a section is empty. Returns false if the section has entries. */
     CompletableFuture<Boolean> seal(TableSection section) {
+        return firstEntry(first, section).thenCompose(page -> {
+            if (!page.state().equals(ShardState.INITIAL)) {
+                return sealInSteps(section);
+            }
+            ShardWrite write = ShardWrite.of(page.state())
+                    .expectUnchanged(page)
+                    .state(page.state().in(Phase.SEALED));
+            return page.pairs().isEmpty()
+                    ? objects.write(first, write)
+                            .thenCompose(done -> done ? ShortCircuitSteps.done(true) : sealInSteps(section))
+                    : ShortCircuitSteps.done(false);
+        });
+    }
+
+    private CompletableFuture<Boolean> sealInSteps(TableSection section) {
         ShardRef attempt = new ShardRef(Bytes.EMPTY, shards.newObject());
         return AsyncLoop.follow(
                         shards.first(),
@@ -107,10 +122,13 @@ final class TableSealer {
     }
 
     private CompletableFuture<Boolean> isEmpty(TableSection section) {
-        Bytes start = OmapKeys.before(section.code(), Bytes.EMPTY, Bytes.EMPTY);
-        Bytes prefix = Bytes.wrap(new byte[] {section.code()});
-        return AsyncLoop.map(marked, shard -> objects.list(shard.object, start, prefix, 1))
+        return AsyncLoop.map(marked, shard -> firstEntry(shard.object, section))
                 .thenApply(pages -> pages.stream().allMatch(page -> page.pairs().isEmpty()));
+    }
+
+    private CompletableFuture<ShardOmapStore.Page> firstEntry(Bytes shard, TableSection section) {
+        Bytes start = OmapKeys.before(section.code(), Bytes.EMPTY, Bytes.EMPTY);
+        return objects.list(shard, start, Bytes.wrap(new byte[] {section.code()}), 1);
     }
 
     private CompletableFuture<Boolean> decide(boolean isEmpty) {

@@ -28,6 +28,9 @@ import java.util.random.RandomGenerator;
  * carried out, immediately or much later.
  */
 final class SimulatedShardOmapStore implements ShardOmapStore {
+    /** The version of each object at its last write. Versions are times, so a page with a higher one has that write. */
+    private final Map<Bytes, Long> lastWrites = new TreeMap<>();
+
     /** The time after which a request that has failed is carried out at the latest. */
     static final Duration LATEST = Duration.ofMillis(500);
 
@@ -194,12 +197,16 @@ final class SimulatedShardOmapStore implements ShardOmapStore {
                     return false;
                 }
             }
+            if (write.expectedVersion() != 0 && write.expectedVersion() <= lastWrites.getOrDefault(object, 0L)) {
+                return false;
+            }
             boolean adds = write.batches().stream()
                     .flatMap(batch -> batch.keySet().stream())
                     .anyMatch(key -> key.compareTo(OmapKeys.BEFORE_ENTRIES) > 0 && !omap.containsKey(key));
             if (isFull && adds) {
                 throw new StoreException.Full("the pool is full");
             }
+            lastWrites.put(object, reactor.clock().nanoTime() + 1);
             write.removed().forEach(omap::remove);
             write.removedRanges()
                     .forEach(range -> omap.subMap(range.from(), range.to()).clear());

@@ -22,6 +22,7 @@ public final class ShardWrite {
     private final NavigableMap<Bytes, Bytes> values = new TreeMap<>();
     private final List<Bytes> removed = new ArrayList<>();
     private final List<KeyRange> removedRanges = new ArrayList<>();
+    private long expectedVersion;
 
     /** Returns a write with the precondition that the shard is in this state. */
     public static ShardWrite of(ShardState state) {
@@ -41,6 +42,17 @@ public final class ShardWrite {
     public ShardWrite expect(Map<Bytes, Bytes> pairs) {
         expected.putAll(pairs);
         return this;
+    }
+
+    /** Adds the precondition that the shard has not changed since a page was read. Needs {@link #of}. */
+    public ShardWrite expectUnchanged(ShardOmapStore.Page page) {
+        expectedVersion = page.version();
+        return this;
+    }
+
+    /** Returns the version that the shard must have, or 0 for any. */
+    public long expectedVersion() {
+        return expectedVersion;
     }
 
     public ShardWrite put(Bytes key, Bytes value) {
