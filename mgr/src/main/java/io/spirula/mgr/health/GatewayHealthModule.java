@@ -29,6 +29,11 @@ public record GatewayHealthModule(ServiceDaemonRegistry daemons) implements Mana
             String summary = "small S3 objects wait in the bucket indexes for their data pool";
             checks.accept(new HealthCheck("RGW_PACK_BACKLOG", HealthCheck.WARN, summary, backlogs.size(), backlogs));
         }
+        List<String> changes = reportedLines(GatewayStatusKeys.JOURNAL_BACKLOGS);
+        if (!changes.isEmpty()) {
+            String summary = "changes of S3 objects wait for the journals of their bucket indexes";
+            checks.accept(new HealthCheck("RGW_JOURNAL_BACKLOG", HealthCheck.WARN, summary, changes.size(), changes));
+        }
         List<String> keys = reportedLines(GatewayStatusKeys.GUESSABLE_ROOT_KEYS);
         if (!keys.isEmpty()) {
             String summary = "the S3 root's secret key can be guessed, so it works only from loopback";

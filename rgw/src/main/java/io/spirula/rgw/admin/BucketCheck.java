@@ -3,18 +3,21 @@ package io.spirula.rgw.admin;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
 import io.spirula.common.format.Formatter;
+import io.spirula.common.format.TimeFormats;
 import io.spirula.rgw.repair.BucketIndexRepair;
 import io.spirula.rgw.repair.BucketIndexRepair.RebuildResult;
-import io.spirula.rgw.repair.DoubtfulObject;
+import io.spirula.rgw.repair.JournalScrub;
 import io.spirula.rgw.repair.RepairProgress;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketRegistry;
+import io.spirula.rgw.storage.DoubtfulObject;
 import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.StorageUsage;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreRepair.DamagedRange;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -35,10 +38,11 @@ public final class BucketCheck {
     private final AdminParameters parameters;
     private final RepairProgress progress;
     private final BucketIndexRepair repair;
+    private final JournalScrub journal;
     private final List<DoubtfulObject> listed = new ArrayList<>();
     private RebuildResult rebuilt = RebuildResult.NONE;
     private boolean hasLostEntries;
-    private long refreshed;
+    private boolean hasNewJournal;
     private long doubtful;
 
     /** Prepares a check that passes its progress to {@code lines}. */
@@ -55,6 +59,7 @@ public final class BucketCheck {
         this.parameters = parameters;
         progress = new RepairProgress(ids.clock(), lines);
         repair = new BucketIndexRepair(metadata.multisite(), storage, ids, bucket, progress);
+        journal = new JournalScrub(metadata, storage, ids);
     }
 
     /** Runs the check and writes its report. Returns false if the index is still damaged. */
@@ -93,23 +98,26 @@ public final class BucketCheck {
                 // A lost shard takes counts of other shards with it, so the counters tell nothing after a rebuild.
                 .thenCompose(x -> rebuilt.ranges().isEmpty() ? findLostEntries() : readReport())
                 .thenCompose(x -> hasLostEntries || parameters.isOn("check-objects")
-                        ? repair.compareWithBacktraces()
+                        ? repair.compareWithData()
                         : CompletableFuture.allOf())
                 .thenCompose(x -> repair.recount())
                 .thenCompose(x -> decision.isEmpty()
                         ? CompletableFuture.allOf()
                         : repair.eachDoubtful(
-                                wantedKey(), decision.equals("restore") ? repair::restore : repair::delete))
-                .thenCompose(x -> parameters.isOn("check-objects")
-                        ? repair.refreshBacktraces().thenAccept(count -> refreshed = count)
-                        : CompletableFuture.allOf());
+                                wantedKey(), decision.equals("restore") ? repair::restore : repair::delete));
     }
 
     private CompletableFuture<Void> findLostEntries() {
         return readReport()
                 .thenCompose(x -> hasLostEntries
                         ? CompletableFuture.allOf()
-                        : repair.findLostEntries().thenAccept(found -> hasLostEntries = found));
+                        : repair.findLostEntries().thenAccept(found -> hasLostEntries = found))
+                .thenCompose(x -> hasLostEntries
+                        ? CompletableFuture.allOf()
+                        : journal.now(bucket).thenAccept(outcome -> {
+                            hasLostEntries = outcome == JournalScrub.Outcome.DIFFERS;
+                            hasNewJournal = outcome == JournalScrub.Outcome.REWRITTEN;
+                        }));
     }
 
     private CompletableFuture<Void> readReport() {
@@ -124,7 +132,7 @@ public final class BucketCheck {
         return repair.eachDoubtful(wantedKey(), doubt -> {
             if (doubtful++ < max) { // The blobs of many multipart objects would take too much memory.
                 listed.add(new DoubtfulObject(
-                        doubt.key().compact(), doubt.name(), doubt.reason(), doubt.versionId(), List.of()));
+                        doubt.key().compact(), doubt.name(), doubt.reason(), doubt.versionId(), List.of(), null));
             }
             return CompletableFuture.allOf();
         });
@@ -159,11 +167,18 @@ public final class BucketCheck {
         if (!rebuilt.ranges().isEmpty()) {
             ranges("rebuilt_ranges", rebuilt.ranges(), out);
             out.put("restored_versions", rebuilt.versions());
+            Instant journaled = rebuilt.journaledUntil();
+            if (journaled != null) {
+                out.put("changes_undone_since", TimeFormats.utc(journaled));
+            }
             out.put(
                     "warning",
-                    "The index held the only copy of the unfinished multipart uploads in these ranges, and of the"
-                            + " objects of up to 16 KiB that were not packed yet."
-                            + " They are lost, and their keys are not known.");
+                    "In these ranges, unfinished multipart uploads are lost. Changes since "
+                            + (journaled == null
+                                    ? "the journal's loss or the upgrade from release 0.2"
+                                    : "the time above")
+                            + " may be undone, and so may those of a gateway that had died within two minutes before the loss."
+                            + " Objects of up to 16 KiB that were not packed yet are lost, and their keys are not known.");
         }
         if (hasLostEntries) {
             out.put(
@@ -174,8 +189,8 @@ public final class BucketCheck {
         if (progress.skippedBlobs() > 0) {
             out.put("unreadable_data_objects", progress.skippedBlobs());
         }
-        if (refreshed > 0) {
-            out.put("corrected_backtraces", refreshed);
+        if (hasNewJournal) {
+            out.put("journal", "It was damaged, and has been written again from the index.");
         }
         if (doubtful > 0) {
             out.put("num_doubtful_objects", doubtful).openArray("doubtful_objects");
@@ -183,7 +198,7 @@ public final class BucketCheck {
                     .put("name", doubt.key().utf8())
                     .put("instance", doubt.versionId())
                     .put("reason", doubt.reason().name().toLowerCase(Locale.ROOT))
-                    .put("blob", doubt.reason() == DoubtfulObject.Reason.NEWEST_VERSION_LOST ? "" : doubt.name())
+                    .put("blob", doubt.name().contains("_") ? doubt.name() : "")
                     .close());
             out.close();
         }

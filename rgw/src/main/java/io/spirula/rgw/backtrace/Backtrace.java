@@ -3,59 +3,51 @@ package io.spirula.rgw.backtrace;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
-import io.spirula.common.encoding.Encoder;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attributes of one blob. Only the first blob of a version, its anchor, records the version.
+ * The attributes of one blob. Releases 0.1 and 0.2 have recorded each change of a version in its first blob, the
+ * anchor. A rebuild uses these records until the bucket's journal has its first checkpoint.
  *
  * @param attributes the stored values by name; empty if the blob does not exist
  */
 public record Backtrace(Map<String, Bytes> attributes) {
-    static final Backtrace NONE = new Backtrace(Map.of());
+    /** The attribute of an upload's last piece, with the version that the upload was about to commit. */
+    public static final String UPLOAD = "rgw.upload";
 
-    static final String OWNER = "rgw.owner";
-    static final String VERSION = "rgw.version";
+    /** Says that the index does not have the blob. Of its values, only {@link #BY_DELETION} has a further meaning. */
+    public static final String DELETED = "rgw.deleted";
 
-    /** A random value that changes with each write of {@link #VERSION}, for a compare-and-set. */
-    static final String REVISION = "rgw.revision";
+    /** Says that a rebuild has used the blob, so that its failed upload must not remove it. */
+    public static final String KEPT = "rgw.kept";
 
-    /**
-     * Says that the first record was written before the upload's commit, with {@link #SET} as its revision. That record
-     * is doubtful once the revision has been removed, which works in a full pool.
-     */
-    static final String PROVISIONAL = "rgw.provisional";
-
-    static final String PARTS = "rgw.parts";
-
-    /** Says that the index no longer has the blob. The value is {@link #BY_DELETION} or {@link #BY_REPLACEMENT}. */
-    static final String DELETED = "rgw.deleted";
-
-    static final Bytes BY_DELETION = Bytes.of("deleted");
-    static final Bytes BY_REPLACEMENT = Bytes.of("replaced");
-
-    /**
-     * An attribute that each blob gets with its data. Its removal stands for a pending mark, and works in a full pool.
-     */
+    /** Stood in for a pending mark by its removal, which works in a full pool. */
     public static final String SETTLED = "rgw.settled";
 
     public static final Bytes SET = Bytes.of("1");
 
-    /** The name prefix of pending marks. A unique name follows, and the value is the time of the mark. */
-    static final String PENDING = "rgw.pending.";
+    static final String OWNER = "rgw.owner";
+
+    private static final String VERSION = "rgw.version";
+    private static final String PARTS = "rgw.parts";
+    private static final Bytes BY_DELETION = Bytes.of("deleted");
+
+    /** Says that the record has preceded its commit. It is doubtful without {@link #REVISION}. */
+    private static final String PROVISIONAL = "rgw.provisional";
+
+    private static final String REVISION = "rgw.revision";
+
+    /** The name prefix of the marks of changes that have begun. */
+    private static final String PENDING = "rgw.pending.";
 
     /**
-     * An object version as the bucket index last had it.
+     * An object version as the bucket index had it.
      *
      * @param version the encoded version
      * @param isCurrent whether the version was the newest one of its key
-     * @param newer the delete markers and small objects that directly followed the version, newest first. They have no
-     *     blob that could record them. Of small objects, only the {@linkplain BucketIndexFormat#outline outline} is
-     *     kept.
+     * @param newer the delete markers and the outlines of small objects that directly followed it, newest first
      */
     public record VersionRecord(Bytes version, boolean isCurrent, List<Bytes> newer) {
         public static final Codec<VersionRecord> CODEC = Codec.struct(
@@ -67,40 +59,33 @@ public record Backtrace(Map<String, Bytes> attributes) {
     }
 
     /**
-     * Consecutive encoded parts of a multipart object, which the blob of the first one stores. An object can have too
-     * many parts for one attribute.
+     * Consecutive encoded parts of a multipart object, which the blob of the first one stores.
      *
      * @param next the blob that stores the following parts; null at the end
      */
-    record PartList(List<Bytes> parts, @Nullable BlobAddress next) {
-        static final Codec<PartList> CODEC = Codec.struct(1, 1, PartList::encode, PartList::decode);
-
-        private void encode(Encoder out) {
-            out.list(parts, (part, o) -> o.bytes(part)).bool(next != null);
-            if (next != null) {
-                out.put(BlobAddress.CODEC, next);
-            }
-        }
-
-        private static PartList decode(Decoder in) {
-            return new PartList(in.list(Decoder::bytes), in.bool() ? in.get(BlobAddress.CODEC) : null);
-        }
-    }
-
-    /** Returns the attributes that record a version and its owner. */
-    public static Map<String, Bytes> attributesOf(BlobOwner owner, VersionRecord record) {
-        return new TreeMap<>(
-                Map.of(OWNER, BlobOwner.CODEC.toBytes(owner), VERSION, VersionRecord.CODEC.toBytes(record)));
-    }
+    public record PartList(List<Bytes> parts, @Nullable BlobAddress next) {}
 
     /** Returns the blob's bucket and key, or null if the blob does not exist or has no backtrace. */
     public @Nullable BlobOwner owner() {
-        return find(OWNER, BlobOwner.CODEC);
+        Bytes value = attributes.get(OWNER);
+        return value == null ? null : BlobOwner.CODEC.fromBytes(value);
     }
 
     /** Returns the recorded version, or null if the blob is no anchor or its upload is not known to have ended. */
     public @Nullable VersionRecord version() {
-        return find(VERSION, VersionRecord.CODEC);
+        Bytes value = attributes.get(VERSION);
+        return value == null ? null : VersionRecord.CODEC.fromBytes(value);
+    }
+
+    public @Nullable PartList parts() {
+        Bytes value = attributes.get(PARTS);
+        return value == null
+                ? null
+                : new Decoder(value)
+                        .struct(
+                                1,
+                                (in, version) -> new PartList(
+                                        in.list(Decoder::bytes), in.bool() ? in.get(BlobAddress.CODEC) : null));
     }
 
     /** Returns whether the version is certainly deleted or replaced, or its data has moved to other blobs. */
@@ -115,46 +100,10 @@ public record Backtrace(Map<String, Bytes> attributes) {
         return BY_DELETION.equals(attributes.getOrDefault(DELETED, Bytes.EMPTY));
     }
 
-    /** Returns whether a change of the version has begun, and its outcome was never recorded. */
+    /** Returns whether a change of the recorded version has begun, and its outcome was never recorded. */
     public boolean isPending() {
-        return isUnsettled() || isRevoked() || !pendingBefore(Instant.MAX).isEmpty();
-    }
-
-    /** Returns whether the record was written before the commit of its upload, which may never have followed. */
-    public boolean isProvisional() {
-        return isRevoked() || revision().equals(SET);
-    }
-
-    /** Returns whether a provisional record belongs to an upload whose {@link UploadClaim} was revoked. */
-    boolean isRevoked() {
-        return attributes.containsKey(PROVISIONAL) && revision().isEmpty();
-    }
-
-    /** Returns whether a change has begun at an unknown time, without space for a pending mark. */
-    boolean isUnsettled() {
-        return !attributes.isEmpty() && !attributes.containsKey(SETTLED);
-    }
-
-    /** Returns the names of the pending marks that were made before a time. */
-    List<String> pendingBefore(Instant time) {
-        return attributes.entrySet().stream()
-                .filter(e -> e.getKey().startsWith(PENDING)
-                        && new Decoder(e.getValue()).time().isBefore(time))
-                .map(Map.Entry::getKey)
-                .toList();
-    }
-
-    @Nullable
-    PartList parts() {
-        return find(PARTS, PartList.CODEC);
-    }
-
-    Bytes revision() {
-        return attributes.getOrDefault(REVISION, Bytes.EMPTY);
-    }
-
-    private <T> @Nullable T find(String name, Codec<T> codec) {
-        Bytes value = attributes.get(name);
-        return value == null ? null : codec.fromBytes(value);
+        return !attributes.containsKey(SETTLED)
+                || attributes.containsKey(PROVISIONAL) && !attributes.containsKey(REVISION)
+                || attributes.keySet().stream().anyMatch(name -> name.startsWith(PENDING));
     }
 }

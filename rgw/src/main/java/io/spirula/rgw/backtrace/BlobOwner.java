@@ -2,7 +2,7 @@ package io.spirula.rgw.backtrace;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
-import io.spirula.rgw.store.BlobStore;
+import io.spirula.rgw.store.GatewayStore;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -34,18 +34,11 @@ public record BlobOwner(String bucketId, Bytes key, long maxLength, int pieceByt
         return bucketId.substring(0, Math.min(PREFIX_LENGTH, bucketId.length())) + "_";
     }
 
-    /** Writes one piece of a blob that has this owner. */
-    public CompletableFuture<Void> write(BlobStore blobs, String id, long index, Bytes data) {
-        return write(blobs, id, index, data, Map.of());
-    }
-
-    /** Writes one piece together with further attributes of the backtrace. */
-    public CompletableFuture<Void> write(BlobStore blobs, String id, long index, Bytes data, Map<String, Bytes> more) {
+    /** Writes one piece of a blob that has this owner, with further attributes. */
+    public CompletableFuture<Void> write(
+            GatewayStore store, BlobAddress blob, long index, Bytes data, Map<String, Bytes> more) {
         Map<String, Bytes> attributes = new TreeMap<>(more);
         attributes.put(Backtrace.OWNER, CODEC.toBytes(this));
-        if (index == 0) {
-            attributes.put(Backtrace.SETTLED, Backtrace.SET);
-        }
-        return blobs.write(id, index, data, attributes);
+        return store.writePiece(blob.place(), blob.id(), index, data, attributes);
     }
 }

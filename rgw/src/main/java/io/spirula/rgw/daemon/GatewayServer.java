@@ -36,6 +36,7 @@ import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.pack.PackedBodyCache;
 import io.spirula.rgw.packer.PackMaintenance;
 import io.spirula.rgw.packer.Packer;
+import io.spirula.rgw.repair.JournalScrub;
 import io.spirula.rgw.replication.send.ReplicationAgent;
 import io.spirula.rgw.rotation.KeyRingUpkeep;
 import io.spirula.rgw.s3.RequestTargetParser;
@@ -47,6 +48,7 @@ import io.spirula.rgw.scrub.ObjectDataScrub;
 import io.spirula.rgw.storage.GarbageCollector;
 import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.JournalBacklog;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.PlacementLease;
 import io.spirula.rgw.sync.MultisiteAgent;
@@ -157,7 +159,7 @@ public final class GatewayServer implements AutoCloseable {
         countConnections(service.counters());
         gateway.metadata().cacheCounters().register(service.counters(), "cache", "users, buckets and settings");
         packer = Packer.start(gateway.storage(), gateway.ids(), gateway.background(), reactor, settings.packs());
-        if (gateway.storage().backtraces().isPresent()) {
+        if (gateway.storage().backlog().isPresent()) {
             maintainPacks(settings);
         }
         site.start();
@@ -234,13 +236,17 @@ public final class GatewayServer implements AutoCloseable {
                 .gauge("pack_backlog_objects", shown("Small objects that wait for a pack"), packer::backlogVersions);
         service.counters()
                 .gauge("pack_backlog_bytes", shown("Size of these objects with their overhead"), packer::backlogBytes);
-        if (settings.collectsGarbage()) {
-            PackMaintenance packs =
-                    new PackMaintenance(gateway.buckets(), gateway.storage(), gateway.ids(), settings.packs());
-            Duration period = Collections.min(List.of(settings.packs().lease(), settings.garbagePeriod()));
-            repeat("compact packs", period, packs::run);
-            repeat("pack the small objects of older releases", period, packs::convert);
-        }
+        JournalBacklog backlog = gateway.storage().backlog().orElseThrow();
+        service.counters()
+                .gauge("journal_backlog", shown("Changes that wait for the journals of their indexes"), backlog::size);
+        PackMaintenance packs =
+                new PackMaintenance(gateway.buckets(), gateway.storage(), gateway.ids(), settings.packs());
+        Duration period = Collections.min(List.of(settings.packs().lease(), settings.garbagePeriod()));
+        repeat("compact packs", period, settings.collectsGarbage() ? packs::run : packs::sweepMarks);
+        repeat(
+                "scrub the journals of bucket indexes",
+                period,
+                new JournalScrub(gateway.metadata(), gateway.storage(), gateway.ids())::run);
     }
 
     BlockedTopics blockedTopics() {
@@ -410,9 +416,12 @@ public final class GatewayServer implements AutoCloseable {
         return frontend.port();
     }
 
-    /** Takes no further S3 requests. The result completes when those in flight have been answered. */
+    /** Takes no further S3 requests. The result completes when those in flight have been answered and journaled. */
     CompletableFuture<Void> drain() {
-        return CompletableFuture.allOf(frontends.stream().map(HttpServer::drain).toArray(CompletableFuture<?>[]::new));
+        return CompletableFuture.allOf(frontends.stream().map(HttpServer::drain).toArray(CompletableFuture<?>[]::new))
+                .thenComposeAsync(
+                        x -> gateway.background().run("journal the last changes", gateway.storage()::drainBacklog),
+                        reactor);
     }
 
     /** Returns the earliest end of the certificates that are served, or nothing without TLS. */

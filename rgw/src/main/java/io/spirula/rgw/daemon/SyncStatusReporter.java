@@ -73,6 +73,12 @@ record SyncStatusReporter(
         reactor.schedule(INTERVAL, this::report);
         Map<String, String> status =
                 new TreeMap<>(Map.of("damaged_indexes", damaged, "failing_tasks", failing, "pack_backlogs", backlogs));
+        status.put(
+                GatewayStatusKeys.JOURNAL_BACKLOGS,
+                gateway.objects().storage().backlog().stream()
+                        .flatMap(backlog -> backlog.overdue().stream())
+                        .map(line -> "gateway " + metadata.get("id") + " on " + metadata.get("hostname") + ": " + line)
+                        .collect(Collectors.joining("\n")));
         status.putAll(replication.report());
         status.put("encryption", String.join("\n", gateway.encryptionSummary()));
         status.putAll(unsafeBuckets.report());

@@ -10,22 +10,21 @@ import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.message.VersionReplacedException;
 import io.spirula.rgw.pack.PackSlot;
 import io.spirula.rgw.repair.BucketIndexRepair;
-import io.spirula.rgw.repair.DoubtfulObject;
-import io.spirula.rgw.repair.DoubtfulObjectMove;
 import io.spirula.rgw.repair.RepairProgress;
 import io.spirula.rgw.storage.BlobRef;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketObjects;
+import io.spirula.rgw.storage.DoubtfulObject;
 import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.MultipartUpload;
 import io.spirula.rgw.storage.MultipartUploads;
 import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.ObjectVersion;
+import io.spirula.rgw.storage.RecordedVersion;
 import io.spirula.rgw.storage.UploadedPart;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.ScanPosition;
-import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.VersionPage;
@@ -37,7 +36,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Reads one bucket's index, and finds the data that a plan moves. Doubtful objects and parts come first, because they
@@ -105,16 +103,14 @@ record MisplacedDataScan(
                             : Optional.empty());
         }
         BucketObjects objects = storage.objects(bucket);
-        return objects.parts(entry.row(), version)
+        return objects.recorded(entry.row(), version)
+                .thenApply(RecordedVersion::blobs)
                 .exceptionallyCompose(FutureFailures.orElse(VersionReplacedException.class, List.of()))
-                .thenApply(parts -> ifMisplaced(
+                .thenApply(blobs -> ifMisplaced(
                         "version " + version.id(),
                         entry.row(),
                         version.storageClass(),
-                        Stream.concat(
-                                        Stream.ofNullable(version.content().blob()),
-                                        parts.stream().map(UploadedPart::blob))
-                                .toList(),
+                        blobs,
                         () -> objects.mover(entry.row()).relocate(version)));
     }
 
@@ -132,7 +128,7 @@ record MisplacedDataScan(
                                 "upload " + upload.id(),
                                 entry.row(),
                                 upload.storageClass(),
-                                List.of(part.blob()),
+                                part.blobs(),
                                 () -> storage.objects(bucket)
                                         .mover(entry.row())
                                         .relocatePart(cell, entry.value(), upload.storageClass()))));
@@ -142,14 +138,15 @@ record MisplacedDataScan(
         if (doubt.blobs().stream().noneMatch(blob -> plan.retired().contains(GatewayPools.ofPlace(blob.place())))) {
             return CompletableFuture.allOf();
         }
-        return DoubtfulObjectMove.of(storage.backtraces().orElseThrow(), doubt).thenCompose(move -> {
-            String name = name("doubtful", doubt.key());
-            if (!move.isPossible()) {
-                throw new StoreException(name + " cannot move: restore or delete it with 'radosgw-admin bucket check'");
-            }
-            return visitor.apply(List.of(new PendingMove(
-                    name, doubt.blobs(), plan.poolOf(move.storageClass()), () -> move.run(storage.objects(bucket)))));
-        });
+        RecordedVersion recorded = doubt.recorded();
+        return visitor.apply(List.of(new PendingMove(
+                name("doubtful", doubt.key()),
+                doubt.blobs(),
+                plan.poolOf(
+                        recorded == null
+                                ? PoolMigration.STANDARD
+                                : recorded.version().storageClass()),
+                () -> new BucketIndexRepair(metadata.multisite(), storage, ids, bucket, progress).move(doubt))));
     }
 
     private Optional<PendingMove> ifMisplaced(

@@ -1,21 +1,26 @@
 package io.spirula.rgw.migration;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.backtrace.BlobAddress;
+import io.spirula.rgw.pack.PackEntry;
 import io.spirula.rgw.pack.PackSlot;
 import io.spirula.rgw.pack.PackState;
 import io.spirula.rgw.pack.PackStore;
 import io.spirula.rgw.packer.PackMaintenance;
 import io.spirula.rgw.repair.RepairProgress;
 import io.spirula.rgw.storage.BlobRef;
+import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketRegistry;
 import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.ObjectVersion;
+import io.spirula.rgw.storage.VersionName;
+import io.spirula.rgw.storage.VersionState;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.StoreException;
@@ -23,10 +28,10 @@ import io.spirula.rgw.store.StoreRepair;
 import io.spirula.rgw.store.rados.GatewayPools;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /** Lists the source pools, and finds the packs that a plan moves. No version leads to a pack that has only garbage. */
 record MisplacedPackScan(BucketRegistry buckets, ObjectStorage storage, IdGenerator ids, MigrationPlan plan) {
@@ -65,13 +70,10 @@ record MisplacedPackScan(BucketRegistry buckets, ObjectStorage storage, IdGenera
                         return completedFuture(Optional.<PendingMove>empty());
                     }
                     return packs.directory(state)
-                            .thenApply(entries -> entries.stream()
-                                    .filter(entry -> !state.isDead(entry.number()))
-                                    .map(entry -> Objects.requireNonNullElse(
-                                            state.changesOf(entry.number()).version(), entry.record()))
-                                    .map(record -> ObjectVersion.CODEC
-                                            .fromBytes(record.version())
-                                            .storageClass())
+                            .thenCompose(entries ->
+                                    isRetired ? completedFuture(List.<ObjectVersion>of()) : versionsIn(state, entries))
+                            .thenApply(versions -> versions.stream()
+                                    .map(ObjectVersion::storageClass)
                                     .filter(storageClass -> plan.isMisplaced(storageClass, pack.place()))
                                     .findFirst()
                                     .or(() -> isRetired ? Optional.of(PoolMigration.STANDARD) : Optional.empty())
@@ -88,6 +90,18 @@ record MisplacedPackScan(BucketRegistry buckets, ObjectStorage storage, IdGenera
                                 plan.target(),
                                 () -> CompletableFuture.failedFuture(error))))
                         : CompletableFuture.failedFuture(error));
+    }
+
+    /** Only the index knows the storage classes that the versions of a pack have now. */
+    private CompletableFuture<List<ObjectVersion>> versionsIn(PackState pack, List<PackEntry> entries) {
+        return VersionState.read(
+                        storage.store().table(Bucket.tableOf(pack.header().bucketId())),
+                        entries.stream().map(VersionName::of).toList())
+                .thenApply(states -> IntStream.range(0, entries.size())
+                        .filter(i -> states.get(i).isIn(entries.get(i).slot()))
+                        .mapToObj(i -> requireNonNull(states.get(i).version()))
+                        .toList())
+                .exceptionally(BucketRegistry.ifRemoved(List.of()));
     }
 
     PendingMove move(String bucketId, BlobAddress pack, int bytes, String storageClass) {

@@ -7,11 +7,9 @@ import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.AttemptOutcome;
 import io.spirula.librados.AsyncRados;
 import io.spirula.librados.ClusterAccess;
-import io.spirula.rgw.repair.BucketIndexRepair;
 import io.spirula.rgw.repair.RepairProgress;
 import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.IdGenerator;
-import io.spirula.rgw.storage.MultisiteLink;
 import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.store.PlacementLease;
 import io.spirula.rgw.store.StorageClassPlacement;
@@ -48,20 +46,20 @@ public final class PoolMigration {
     private static final int MOST_PASSES = 5;
 
     private final MigrationContext context;
-    private final MultisiteLink multisite;
+
     private final ObjectStorage storage;
     private final IdGenerator ids;
-    private final BackgroundTasks background;
+
     private final StorageClassPlacement before;
     private final MigrationSurvey survey = new MigrationSurvey();
     private MigrationPlan plan;
 
     private PoolMigration(MigrationContext context, StorageClassPlacement before, MigrationPlan plan) {
         this.context = context;
-        this.multisite = context.metadata().multisite();
+
         this.storage = context.storage();
         this.ids = context.ids();
-        this.background = context.background();
+
         this.before = before;
         this.plan = plan;
     }
@@ -213,7 +211,6 @@ public final class PoolMigration {
         return closed.thenCompose(x -> awaitGateways("to stop writing to the old pool"))
                 .thenCompose(x -> storage.pools().moveMetadataCopy())
                 .thenCompose(x -> AsyncLoop.retry(number -> moveTheRest(runner, retired, number)))
-                .thenCompose(x -> completeBacktraces())
                 .thenCompose(x -> advance(plan.with(plan.sources(), null).with(retired.pools(), SourceState.EMPTY)));
     }
 
@@ -228,7 +225,8 @@ public final class PoolMigration {
         return plan.requireStored(storage.pools())
                 .thenCompose(x -> retired.cancelUploads())
                 .thenCompose(x -> runner.pass(plan))
-                .thenCompose(pass -> retired.awaitGarbage()
+                .thenCompose(pass -> moveJournals()
+                        .thenCompose(x -> retired.awaitGarbage())
                         .thenCompose(x -> retired.areEmpty())
                         .thenApply(areEmpty -> {
                             boolean isDone = areEmpty && pass.changed + pass.damaged == 0;
@@ -249,13 +247,11 @@ public final class PoolMigration {
                 : "'rados ls' shows data that no bucket index lists; run 'radosgw-admin bucket check --fix'";
     }
 
-    /** Records the versions whose move was interrupted between its commit and the update of its backtrace. */
-    private CompletableFuture<Void> completeBacktraces() {
-        boolean isResumed = !new MigrationPlan(before, plan.target()).sources().isEmpty();
-        return isResumed || background.failures() > 0
-                ? context.eachBucket(bucket ->
-                        new BucketIndexRepair(multisite, storage, ids, bucket, context.progress()).refreshBacktraces())
-                : CompletableFuture.allOf();
+    /**
+     * Gives each bucket with a journal in another pool a new checkpoint in that of STANDARD, and removes the old one.
+     */
+    private CompletableFuture<Void> moveJournals() {
+        return context.eachBucket(bucket -> storage.journal(bucket.id()).moveIfMisplaced());
     }
 
     private CompletableFuture<Void> advance(MigrationPlan next) {

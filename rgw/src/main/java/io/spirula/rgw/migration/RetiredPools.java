@@ -1,8 +1,13 @@
 package io.spirula.rgw.migration;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.LoopStep;
+import io.spirula.rgw.storage.AbandonedData;
+import io.spirula.rgw.storage.BlobRef;
+import io.spirula.rgw.storage.BlobReservations;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.GarbageEntry;
 import io.spirula.rgw.store.CellAddress;
@@ -28,7 +33,7 @@ record RetiredPools(MigrationContext context, List<String> pools) {
     /** The time for which slow downloads may keep moved data before the command gives up. */
     private static final Duration LONGEST_DOWNLOAD = Duration.ofDays(1);
 
-    private record Listed(Table table, Table.Entry entry, GarbageEntry garbage) {
+    private record Listed(String bucketId, Table table, Table.Entry entry, GarbageEntry garbage) {
         CellAddress cell() {
             return new CellAddress(TableSection.GARBAGE, entry.column());
         }
@@ -36,25 +41,44 @@ record RetiredPools(MigrationContext context, List<String> pools) {
 
     /** Waits for the uploads and zone transfers that write to the pools. Returns false if some remain. */
     CompletableFuture<Boolean> awaitUploads(Duration most) {
-        return context.await(most, () -> describe(true, " uploads that have begun in the old pool"));
+        return context.await(most, () -> {
+            LongAdder count = new LongAdder();
+            AbandonedData abandoned = context.storage().garbageCollector().abandoned();
+            return eachReservation(reservation ->
+                            abandoned.uncommitted(reservation).thenAccept(blobs -> count.add(blobs.size())))
+                    .thenCompose(x -> describe(count, true, " uploads that have begun in the old pool"));
+        });
     }
 
     /** Makes the remaining uploads fail, and zone transfers start again. The pools must be closed. */
     CompletableFuture<Void> cancelUploads() {
-        return each(true, listed -> {
-            GarbageEntry old = listed.garbage;
-            // An upload relies on its entry until that is due, to tell a cancellation from its own commit.
-            Instant due = old.received() < 0
-                    ? old.due().plusSeconds(1)
-                    : context.ids().clock().steadyNow().plus(context.storage().garbageDelay());
-            Bytes canceled = GarbageEntry.CODEC.toBytes(new GarbageEntry(due, old.blobs()));
-            return listed.table
-                    .commit(new RowCompareAndSet(listed.entry.row())
-                            .replace(listed.cell(), listed.entry.value(), canceled)
-                            .evenIfSealed())
-                    .thenCompose(held ->
-                            held ? context.storage().garbageCollector().removeUpload(old) : CompletableFuture.allOf());
-        });
+        AbandonedData abandoned = context.storage().garbageCollector().abandoned();
+        return eachReservation(abandoned::cancel)
+                .thenCompose(x -> each(true, listed -> {
+                    GarbageEntry old = listed.garbage;
+                    Instant due = old.received() < 0
+                            ? old.due().plusSeconds(1)
+                            : context.ids().steadyNow().plus(context.storage().garbageDelay());
+                    return listed.table
+                            .commit(new RowCompareAndSet(listed.entry.row())
+                                    .replace(
+                                            listed.cell(),
+                                            listed.entry.value(),
+                                            GarbageEntry.CODEC.toBytes(old.canceled(due)))
+                                    .evenIfSealed())
+                            .thenCompose(held -> held
+                                    ? abandoned.removeFenced(listed.bucketId, listed.entry.row(), old.blobs(), false)
+                                    : CompletableFuture.allOf());
+                }));
+    }
+
+    private CompletableFuture<Void> eachReservation(
+            Function<BlobReservations.Reservation, CompletableFuture<?>> action) {
+        return context.storage()
+                .reservations()
+                .each(reservation -> pools.contains(GatewayPools.ofPlace(reservation.place()))
+                        ? action.apply(reservation)
+                        : CompletableFuture.allOf());
     }
 
     /** Collects garbage as it becomes due, until the pools have none. */
@@ -66,7 +90,7 @@ record RetiredPools(MigrationContext context, List<String> pools) {
                         () -> context.storage()
                                 .garbageCollector()
                                 .collect(false)
-                                .thenCompose(x -> describe(false, reason)))
+                                .thenCompose(x -> describe(new LongAdder(), false, reason)))
                 .thenAccept(isCollected -> {
                     if (!isCollected) {
                         throw new StoreException("downloads still read from " + String.join(", ", pools));
@@ -90,11 +114,14 @@ record RetiredPools(MigrationContext context, List<String> pools) {
                                 })));
     }
 
-    private CompletableFuture<String> describe(boolean ofUploads, String unit) {
-        LongAdder count = new LongAdder();
+    private CompletableFuture<String> describe(LongAdder count, boolean ofUploads, String unit) {
         return each(ofUploads, listed -> {
-                    count.increment();
-                    return CompletableFuture.allOf();
+                    BlobRef first = listed.garbage.blobs().getFirst();
+                    // A fence stays for days after its data.
+                    return (ofUploads && listed.garbage.received() < 0
+                                    ? context.store().blobs(first.place()).exists(first.id(), 0)
+                                    : completedFuture(true))
+                            .thenAccept(exists -> count.add(exists ? 1 : 0));
                 })
                 .thenApply(x -> count.sum() == 0 ? "" : count + unit);
     }
@@ -106,7 +133,8 @@ record RetiredPools(MigrationContext context, List<String> pools) {
                     TableSection.GARBAGE,
                     PAGE,
                     page -> AsyncLoop.each(page, entry -> {
-                        Listed listed = new Listed(index.table(), entry, GarbageEntry.CODEC.fromBytes(entry.value()));
+                        Listed listed = new Listed(
+                                bucket.id(), index.table(), entry, GarbageEntry.CODEC.fromBytes(entry.value()));
                         boolean isWanted = listed.garbage.isOfUpload(listed.cell()) == ofUploads
                                 && listed.garbage.blobs().stream()
                                         .anyMatch(blob -> pools.contains(GatewayPools.ofPlace(blob.place())));

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param record the version as it was when the pack was written, without its location
  * @param origin the slot from which the version was copied; null if it came from the bucket index
- * @param token the {@link PackNote.Unpacked#token} of a version from the index; 0 if it had no note
+ * @param token the token of the mark that a version from the index had; 0 if it had none
  */
 public record PackEntry(
         PackSlot slot,

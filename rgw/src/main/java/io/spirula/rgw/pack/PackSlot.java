@@ -57,7 +57,7 @@ public record PackSlot(BlobAddress pack, int number, int offset, int length) {
         return Integer.parseInt(slot.id().substring(slot.id().lastIndexOf('-') + 1));
     }
 
-    /** Returns the address under which the slot has a backtrace, as if it were a blob. */
+    /** Returns an address that stands for the slot, as if it were a blob. */
     public BlobAddress address() {
         return new BlobAddress(pack.place(), pack.id() + "-" + number);
     }

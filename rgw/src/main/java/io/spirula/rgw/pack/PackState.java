@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.rgw.backtrace.Backtrace;
 import io.spirula.rgw.backtrace.BlobAddress;
+import io.spirula.rgw.store.AttributeChange;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -11,12 +12,17 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/** The attributes of a pack: its header, the outcome of moves, and the changes of its slots' backtraces. */
+/**
+ * The attributes of a pack: its header, its dead slots, and the changes of backtraces that release 0.2 has recorded.
+ */
 public final class PackState {
     static final String HEADER = "rgw.pack";
 
-    /** The bitmap of the slots to which the move into this pack has pointed the index. */
+    /** The bitmap of the slots to which a move of release 0.2 has pointed the index. */
     static final String ADOPTED = "rgw.pack.adopted";
+
+    /** Says that the directory is no backtrace, because only the bucket's journal has later changes. */
+    static final String JOURNALED = "rgw.pack.journaled";
 
     /** Says that the move into this pack is complete. */
     static final String COMPLETE = "rgw.pack.complete";
@@ -70,7 +76,7 @@ public final class PackState {
     }
 
     /** Returns the name under which a pack stores an attribute of a slot's backtrace. */
-    static String nameOf(int slot, String attribute) {
+    private static String nameOf(int slot, String attribute) {
         return slot + attribute.substring(BACKTRACE.length());
     }
 
@@ -134,24 +140,19 @@ public final class PackState {
         return new Backtrace(own);
     }
 
-    /**
-     * Returns the backtrace of a slot. It is empty if the version has moved on, or has never arrived.
-     *
-     * @param written the attributes from the pack's directory
-     */
-    public Backtrace backtrace(int slot, Map<String, Bytes> written) {
-        Backtrace changed = changesOf(slot);
-        Map<String, Bytes> all = new TreeMap<>(written);
-        all.putAll(changed.attributes());
-        return new Backtrace(dead.get(slot) && !changed.isDeleted() ? Map.of() : all);
+    /** Returns whether the pack has the backtraces of its versions, as one of release 0.2 has. */
+    public boolean hasBacktraces() {
+        return !attributes.containsKey(JOURNALED);
     }
 
-    /** Returns this state without the changes of other slots, which can take megabytes. */
-    PackState only(int slot) {
-        Map<String, Bytes> kept = new HashMap<>(attributes);
-        String own = slot + ".";
-        kept.keySet().removeIf(name -> !name.startsWith(BACKTRACE) && !name.startsWith(own));
-        return new PackState(address, kept);
+    /** Returns the change that adds dead slots, unless another one comes first. */
+    AttributeChange killing(BitSet slots, Map<String, Bytes> more) {
+        Bytes old = attributes.getOrDefault(DEAD, Bytes.EMPTY);
+        BitSet all = BitSet.valueOf(old.toArray());
+        all.or(slots);
+        Map<String, Bytes> values = new TreeMap<>(more);
+        values.put(DEAD, Bytes.wrap(all.toByteArray()));
+        return new AttributeChange(Map.of(DEAD, old), values, List.of());
     }
 
     /** Returns the size of all attributes in bytes. An OSD writes them all with each change. */

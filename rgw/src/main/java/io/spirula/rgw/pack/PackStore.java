@@ -6,9 +6,11 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.env.Futures;
 import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.AttemptOutcome;
 import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.backtrace.Backtrace;
 import io.spirula.rgw.backtrace.BlobAddress;
+import io.spirula.rgw.store.AttributeChange;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreRepair;
@@ -33,9 +35,10 @@ public record PackStore(GatewayStore store) {
                 PackState.HEADER,
                 header(bucketId, generation, entries.size(), image),
                 Backtrace.SETTLED,
+                Backtrace.SET,
+                PackState.JOURNALED,
                 Backtrace.SET));
-        return store.blobs(pack.place())
-                .write(pack.id(), 0, image.data(), attributes)
+        return store.writePiece(pack.place(), pack.id(), 0, image.data(), attributes)
                 .thenApply(unused -> image.entries());
     }
 
@@ -49,13 +52,13 @@ public record PackStore(GatewayStore store) {
         BitSet dead = new BitSet();
         dead.set(0, old.slots());
         kept.forEach(entry -> dead.clear(entry.number()));
-        var change = new StoreRepair.AttributeChange(
+        var change = new AttributeChange(
                 Map.of(PackState.HEADER, PackState.Header.CODEC.toBytes(old)),
                 Map.of(
                         PackState.HEADER,
                         header(old.bucketId(), old.generation(), old.slots(), image),
                         PackState.DEAD + "dropped",
-                        bitmap(dead)),
+                        Bytes.wrap(dead.toByteArray())),
                 pack.namesOf(dead));
         return driver().replacePiece(pack.address().place(), pack.address().id(), image.data(), change);
     }
@@ -70,7 +73,7 @@ public record PackStore(GatewayStore store) {
     }
 
     public CompletableFuture<Void> remove(BlobAddress pack) {
-        return store.blobs(pack.place()).remove(pack.id(), 1);
+        return store.blobs(pack.place()).remove(pack.id(), 0, 1);
     }
 
     /** Returns the state of a pack, if the pack exists. */
@@ -132,7 +135,7 @@ public record PackStore(GatewayStore store) {
         });
     }
 
-    CompletableFuture<Optional<PackEntry>> entry(PackState pack, int slot) {
+    public CompletableFuture<Optional<PackEntry>> entry(PackState pack, int slot) {
         return directory(pack)
                 .thenApply(entries ->
                         entries.stream().filter(entry -> entry.number() == slot).findFirst());
@@ -176,31 +179,23 @@ public record PackStore(GatewayStore store) {
                         FutureFailures.orElse(StoreException.TableOrBlobNotFound.class, Optional.empty()));
     }
 
-    /** Records the slots to which a move has pointed the index. */
-    public CompletableFuture<Boolean> markAdopted(BlobAddress pack, BitSet slots) {
-        return set(pack, Map.of(PackState.ADOPTED, bitmap(slots)));
-    }
-
-    /** Records slots to which the index will never refer again, under a name that no other call uses. */
-    public CompletableFuture<Boolean> markDead(BlobAddress pack, BitSet slots, String name) {
-        return set(pack, Map.of(PackState.DEAD + name, bitmap(slots)));
+    /** Records slots to which neither the index nor its journal will refer again. Returns false if the pack is gone. */
+    public CompletableFuture<Boolean> markDead(BlobAddress pack, BitSet slots) {
+        return markDead(pack, slots, Map.of());
     }
 
     /** Records the end of the move into a pack, and its dead slots like {@link #markDead}. */
-    public CompletableFuture<Boolean> markComplete(BlobAddress pack, BitSet dead, String name) {
-        return set(pack, Map.of(PackState.COMPLETE, Backtrace.SET, PackState.DEAD + name, bitmap(dead)));
+    public CompletableFuture<Boolean> markComplete(BlobAddress pack, BitSet dead) {
+        return markDead(pack, dead, Map.of(PackState.COMPLETE, Backtrace.SET));
     }
 
-    private static Bytes bitmap(BitSet slots) {
-        return Bytes.wrap(slots.toByteArray());
-    }
-
-    private CompletableFuture<Boolean> set(BlobAddress pack, Map<String, Bytes> values) {
-        return change(pack, new StoreRepair.AttributeChange(Map.of(), values, List.of()));
-    }
-
-    CompletableFuture<Boolean> change(BlobAddress pack, StoreRepair.AttributeChange change) {
-        return driver().changeAttributes(pack.place(), pack.id(), change);
+    private CompletableFuture<Boolean> markDead(BlobAddress pack, BitSet slots, Map<String, Bytes> more) {
+        return AsyncLoop.retry(number -> state(pack)
+                .thenCompose(found -> found.isEmpty()
+                        ? completedFuture(AttemptOutcome.done(false))
+                        : driver().changeAttributes(
+                                        pack.place(), pack.id(), found.get().killing(slots, more))
+                                .thenApply(held -> AttemptOutcome.doneIf(held, true))));
     }
 
     private StoreRepair driver() {

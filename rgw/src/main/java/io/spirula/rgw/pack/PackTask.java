@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +50,13 @@ public record PackTask(BlobAddress pack, Kind kind, Instant due, Instant leasedU
     /** Returns the task that checks a pack as soon as possible. */
     public static PackTask changed(BlobAddress pack) {
         return new PackTask(pack, Kind.CHANGED, Instant.EPOCH);
+    }
+
+    /** Returns the pack that an entry among the marks names, if it is a note of release 0.2 about a changed pack. */
+    public static Optional<BlobAddress> packOfNote(Table.Entry entry) {
+        return Optional.of(entry.column().utf8())
+                .filter(PackSlot::isPack)
+                .map(id -> new BlobAddress(new Decoder(entry.value()).string(), id));
     }
 
     public static PackTask of(Table.Entry entry) {

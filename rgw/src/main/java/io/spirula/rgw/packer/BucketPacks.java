@@ -2,31 +2,37 @@ package io.spirula.rgw.packer;
 
 import io.spirula.common.env.ClockGuard;
 import io.spirula.rgw.backtrace.BlobAddress;
+import io.spirula.rgw.pack.PackEntry;
 import io.spirula.rgw.pack.PackStore;
 import io.spirula.rgw.pack.PackTask;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.ObjectVersion;
+import io.spirula.rgw.storage.VersionName;
+import io.spirula.rgw.storage.VersionState;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** The packs, the index and the queue of one bucket. */
 record BucketPacks(ObjectStorage storage, IdGenerator ids, String bucketId, PackSettings settings) {
-    /** The number of commits in flight, which the driver joins into few writes. */
-    static final int PARALLEL_COMMITS = 128;
 
     PackStore packs() {
         return new PackStore(storage.store());
     }
 
-    /** Returns the index without the upkeep of backtraces, which a move does for a whole pack at once. */
     Table index() {
         return storage.store().table(Bucket.tableOf(bucketId));
+    }
+
+    /** Reads the versions of entries of a pack, in their order. */
+    CompletableFuture<List<VersionState>> statesOf(List<PackEntry> entries) {
+        return VersionState.read(index(), entries.stream().map(VersionName::of).toList());
     }
 
     Instant now() {

@@ -6,28 +6,35 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
-import io.spirula.rgw.backtrace.BacktraceStore;
 import io.spirula.rgw.backtrace.BlobAddress;
 import io.spirula.rgw.pack.PackEntry;
 import io.spirula.rgw.pack.PackSlot;
-import io.spirula.rgw.pack.PackStore;
 import io.spirula.rgw.pack.PackTask;
-import io.spirula.rgw.storage.ObjectVersion;
+import io.spirula.rgw.storage.BucketJournal;
+import io.spirula.rgw.storage.CommitSteps;
+import io.spirula.rgw.storage.KeyHoldings;
+import io.spirula.rgw.storage.RecordedVersion;
+import io.spirula.rgw.storage.VersionChange;
+import io.spirula.rgw.storage.VersionName;
+import io.spirula.rgw.storage.VersionState;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.rados.GatewayPools;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /**
- * Points the index to the slots of a durable pack, and records the outcome in that pack and in those that the versions
- * came from. Any gateway may run this, also several at once.
+ * Points the index to the slots of a durable pack, journals that, and records the outcome in that pack and in those
+ * that the versions came from. Any gateway may run this, also several at once.
  */
 final class MoveCompletion {
     private static final int MAX_ATTEMPTS = 100;
@@ -42,12 +49,11 @@ final class MoveCompletion {
     private final BucketPacks bucket;
     private final BlobAddress pack;
     private final List<PackEntry> entries;
-    private final BitSet adopted = new BitSet();
+    private final CommitSteps steps;
     private final BitSet dead = new BitSet();
-    private boolean hasChanges;
 
-    /** The entries from other packs whose versions are neither at their origins nor here. */
-    private final List<PackEntry> absent = new ArrayList<>();
+    /** The slots that must stay although the index does not refer to them, because a repair may need them. */
+    private final Set<String> kept = new HashSet<>();
 
     /** The slots that the versions have left, by their packs. Only the ids count, because a pool has several names. */
     private final Map<BlobAddress, BitSet> vacated = new TreeMap<>(Comparator.comparing(BlobAddress::id));
@@ -56,6 +62,7 @@ final class MoveCompletion {
         this.bucket = bucket;
         this.pack = pack;
         this.entries = entries;
+        steps = bucket.storage().stepsOfPacking();
     }
 
     /** Completes a move that another gateway has begun, and queues the packs that it has emptied. */
@@ -64,36 +71,57 @@ final class MoveCompletion {
                 .pools()
                 .isOpen(GatewayPools.ofPlace(pack.place()))
                 .thenCompose(isOpen -> isOpen ? CompletableFuture.allOf() : divert(generation))
-                .thenCompose(unused -> IndexedVersion.ofEntries(bucket.index(), entries))
-                .thenCompose(this::run)
+                .thenCompose(unused -> bucket.statesOf(entries))
+                .thenCompose(indexed -> findKept(indexed).thenCompose(unused -> run(indexed)))
                 .thenCompose(
                         unused -> AsyncLoop.each(vacated.keySet(), origin -> bucket.queue(PackTask.changed(origin))));
     }
 
+    /** Finds the slots that are doubtful, or that the journal has and an older copy of a shard lacks. */
+    private CompletableFuture<Void> findKept(List<VersionState> indexed) {
+        List<Integer> absent = IntStream.range(0, entries.size())
+                .filter(i -> !isAtOrigin(entries.get(i), indexed.get(i))
+                        && !indexed.get(i).isIn(entries.get(i).slot()))
+                .boxed()
+                .toList();
+        return AsyncLoop.each(absent, i -> {
+            Bytes key = entries.get(i).key();
+            String slot = entries.get(i).slot().address().id();
+            return KeyHoldings.find(bucket.index(), key, Set.of(slot))
+                    .thenCompose(holders -> holders.isEmpty()
+                            ? bucket.storage()
+                                    .journal(bucket.bucketId())
+                                    .holder(key, Set.of(slot))
+                                    .thenApply(Optional::isPresent)
+                            : completedFuture(true))
+                    .thenApply(isHeld -> isHeld && kept.add(slot));
+        });
+    }
+
     /**
-     * Completes the move. The order of the marks lets a rebuild find each version in exactly one pack at any time.
+     * Completes the move. No slot is dead before the journal has left it, too.
      *
      * @param indexed the version of each entry
      */
-    CompletableFuture<Boolean> run(List<IndexedVersion> indexed) {
-        PackStore packs = bucket.packs();
-        String name = bucket.ids().unique();
+    CompletableFuture<Boolean> run(List<VersionState> indexed) {
         return AsyncLoop.each(
                         IntStream.range(0, entries.size()).boxed().toList(),
-                        BucketPacks.PARALLEL_COMMITS,
+                        BucketJournal.PARALLEL_COMMITS,
                         i -> adopt(entries.get(i), indexed.get(i), 1))
-                .thenCompose(unused -> absent.isEmpty() ? CompletableFuture.allOf() : vacateIfDeletedHere())
-                .thenCompose(unused -> vacated.isEmpty() ? completedFuture(true) : packs.markAdopted(pack, adopted))
+                .thenCompose(unused -> bucket.storage()
+                        .journalNow(
+                                bucket.bucketId(),
+                                indexed.stream().map(VersionState::name).toList()))
                 .thenCompose(unused -> AsyncLoop.each(
-                        vacated.entrySet(), PARALLEL_MARKS, origin -> vacate(origin.getKey(), origin.getValue(), name)))
-                .thenCompose(unused -> packs.markComplete(pack, dead, name))
+                        vacated.entrySet(), PARALLEL_MARKS, origin -> vacate(origin.getKey(), origin.getValue())))
+                .thenCompose(unused -> bucket.packs().markComplete(pack, dead))
                 .thenCompose(unused -> queueNextTask());
     }
 
-    /** A pack that the OSDs cannot access must not keep its versions from leaving. A rebuild skips it. */
-    private CompletableFuture<Boolean> vacate(BlobAddress origin, BitSet slots, String name) {
+    /** A pack that the OSDs cannot access must not keep its versions from leaving. */
+    private CompletableFuture<Boolean> vacate(BlobAddress origin, BitSet slots) {
         return bucket.packs()
-                .markDead(origin, slots, name)
+                .markDead(origin, slots)
                 .exceptionallyCompose(FutureFailures.orElse(StoreException.Damaged.class, false));
     }
 
@@ -104,7 +132,7 @@ final class MoveCompletion {
     private CompletableFuture<Void> divert(long generation) {
         return bucket.packs()
                 .bodies(entries)
-                .thenCombine(IndexedVersion.ofEntries(bucket.index(), entries), (bodies, indexed) -> {
+                .thenCombine(bucket.statesOf(entries), (bodies, indexed) -> {
                     List<PackMover.Load> loads = new ArrayList<>();
                     for (int i = 0; i < entries.size(); i++) {
                         PackEntry entry = entries.get(i);
@@ -113,7 +141,7 @@ final class MoveCompletion {
                             if (body == null) {
                                 throw new StoreException.Damaged("pack " + pack.id() + " cannot be read");
                             }
-                            loads.add(new PackMover.Load(indexed.get(i), body, null, generation));
+                            loads.add(new PackMover.Load(indexed.get(i), body, generation));
                         }
                     }
                     return loads;
@@ -121,74 +149,42 @@ final class MoveCompletion {
                 .thenCompose(new PackMover(bucket)::move);
     }
 
-    private static boolean isAtOrigin(PackEntry entry, IndexedVersion indexed) {
+    private static boolean isAtOrigin(PackEntry entry, VersionState indexed) {
         PackSlot origin = entry.origin();
-        return origin == null ? indexed.isUnpacked(entry.token()) : indexed.isIn(origin);
+        return origin == null
+                ? indexed.isUnpacked() && VersionName.tokenOf(indexed.mark()) == entry.token()
+                : indexed.isIn(origin);
     }
 
     /** Ends only when the version has left its origin, so that no late commit can point it to the slot. */
-    private CompletableFuture<Void> adopt(PackEntry entry, IndexedVersion indexed, int attempt) {
+    private CompletableFuture<Void> adopt(PackEntry entry, VersionState indexed, int attempt) {
         if (!isAtOrigin(entry, indexed)) {
-            return conclude(entry, indexed, indexed.isIn(entry.slot()));
+            conclude(entry, indexed.isIn(entry.slot()));
+            return CompletableFuture.allOf();
         }
         if (attempt > MAX_ATTEMPTS) {
             throw new StoreException("an object of pack " + pack.id() + " keeps changing");
         }
-        return bucket.index()
-                .commit(indexed.moveTo(entry.slot()))
+        VersionChange move = indexed.edit(
+                new RecordedVersion(requireNonNull(indexed.version()).packed(entry.slot()), Bytes.EMPTY));
+        return steps.commit(move, bucket.index()::commit)
                 .thenCompose(held -> held
-                        ? conclude(entry, indexed, true)
-                        : IndexedVersion.ofEntries(bucket.index(), List.of(entry))
+                        ? CompletableFuture.allOf().thenRun(() -> conclude(entry, true))
+                        : bucket.statesOf(List.of(entry))
                                 .thenCompose(now -> adopt(entry, now.getFirst(), attempt + 1)));
     }
 
-    private CompletableFuture<Void> conclude(PackEntry entry, IndexedVersion indexed, boolean isAdopted) {
-        (isAdopted || indexed.isDoubtful(entry.slot()) ? adopted : dead).set(entry.number());
+    private void conclude(PackEntry entry, boolean isAdopted) {
         PackSlot origin = entry.origin();
-        if (origin != null && !indexed.isDoubtful(origin)) {
-            if (adopted.get(entry.number())) {
-                addVacated(origin);
-            } else {
-                absent.add(entry);
-            }
+        if (!isAdopted && !kept.contains(entry.slot().address().id())) {
+            dead.set(entry.number());
+        } else if (isAdopted && origin != null) {
+            vacated.computeIfAbsent(origin.pack(), unused -> new BitSet()).set(origin.number());
         }
-        return isAdopted && !indexed.toRecord(entry.record().newer()).equals(entry.record())
-                ? recordChange(entry, indexed)
-                : CompletableFuture.allOf();
-    }
-
-    private void addVacated(PackSlot origin) {
-        vacated.computeIfAbsent(origin.pack(), unused -> new BitSet()).set(origin.number());
-    }
-
-    /**
-     * An absent version that no request has marked here keeps its origin, because the index may have lost its entry.
-     */
-    private CompletableFuture<Void> vacateIfDeletedHere() {
-        return bucket.packs()
-                .state(pack)
-                .thenAccept(found -> found.filter(state -> !state.isComplete())
-                        .ifPresent(state -> absent.stream()
-                                .filter(entry -> !state.isTentative(entry.number()))
-                                .forEach(entry -> addVacated(requireNonNull(entry.origin())))));
-    }
-
-    /** Records what a request has changed between the write of the pack and the commit. */
-    private CompletableFuture<Void> recordChange(PackEntry entry, IndexedVersion indexed) {
-        BacktraceStore backtraces = bucket.storage().backtraces().orElseThrow();
-        ObjectVersion version = requireNonNull(indexed.version()).packed(entry.slot());
-        hasChanges = true;
-        return backtraces
-                .refresh(
-                        bucket.index(),
-                        entry.key(),
-                        backtraces.format().version(ObjectVersion.CODEC.toBytes(version)),
-                        false)
-                .thenAccept(changed -> {});
     }
 
     private CompletableFuture<Boolean> queueNextTask() {
-        if (hasChanges || !dead.isEmpty()) {
+        if (!dead.isEmpty()) {
             return bucket.queue(PackTask.changed(pack));
         }
         Duration period = bucket.settings().lease().multipliedBy(vacated.isEmpty() ? FIRST_MERGE : LATER_MERGES);

@@ -7,21 +7,26 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.http.message.UriEncoding;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
-import io.spirula.rgw.backtrace.Backtrace;
 import io.spirula.rgw.backtrace.BlobAddress;
 import io.spirula.rgw.pack.PackEntry;
 import io.spirula.rgw.pack.PackState;
 import io.spirula.rgw.pack.PackTask;
+import io.spirula.rgw.storage.DoubtfulObject;
+import io.spirula.rgw.storage.GarbageEntry;
+import io.spirula.rgw.storage.VersionName;
+import io.spirula.rgw.storage.VersionState;
+import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.StoreException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,14 +44,13 @@ final class PackCompaction {
     private final PackInspection pack;
     private final List<PackEntry> moving;
 
-    /** The slots to which the index did not refer, neither as versions nor as doubtful objects. */
-    private final BitSet unreferenced = new BitSet();
+    /** The slots that are not marked as dead yet, but that nothing needs. */
+    private final BitSet released = new BitSet();
 
-    /** Prepares the move of some of a pack's {@linkplain PackInspection#remaining remaining} entries. */
-    PackCompaction(PackInspection pack, List<PackEntry> moving) {
+    PackCompaction(PackInspection pack) {
         this.bucket = pack.bucket();
         this.pack = pack;
-        this.moving = moving;
+        this.moving = pack.remaining();
     }
 
     BlobAddress address() {
@@ -70,35 +74,55 @@ final class PackCompaction {
     }
 
     private CompletableFuture<List<PackMover.Load>> load() {
-        return IndexedVersion.ofEntries(bucket.index(), moving).thenCompose(found -> {
-            List<PackEntry> live = new ArrayList<>();
-            Map<Integer, IndexedVersion> versions = new HashMap<>();
+        return bucket.statesOf(moving).thenCompose(found -> {
+            Map<PackEntry, VersionState> live = new LinkedHashMap<>();
+            List<PackEntry> left = new ArrayList<>();
             for (int i = 0; i < moving.size(); i++) {
-                PackEntry entry = moving.get(i);
-                if (found.get(i).isIn(entry.slot())) {
-                    live.add(entry);
-                    versions.put(entry.number(), found.get(i));
-                } else if (!found.get(i).isDoubtful(entry.slot())) {
-                    unreferenced.set(entry.number());
+                if (found.get(i).isIn(moving.get(i).slot())) {
+                    live.put(moving.get(i), found.get(i));
+                } else {
+                    left.add(moving.get(i));
                 }
             }
-            return bucket.packs()
-                    .bodies(live)
-                    .thenApply(bodies -> live.stream()
-                            .filter(entry -> bodies.containsKey(entry.number()))
-                            .map(entry -> new PackMover.Load(
-                                    requireNonNull(versions.get(entry.number())),
-                                    requireNonNull(bodies.get(entry.number())),
-                                    markersOf(entry),
-                                    pack.state().header().generation()))
+            return findReleased(left)
+                    .thenCompose(unused -> bucket.packs().bodies(List.copyOf(live.keySet())))
+                    .thenApply(bodies -> live.entrySet().stream()
+                            .flatMap(entry -> Stream.ofNullable(
+                                            bodies.get(entry.getKey().number()))
+                                    .map(body -> new PackMover.Load(
+                                            entry.getValue(),
+                                            body,
+                                            pack.state().header().generation())))
                             .toList());
         });
     }
 
-    private @Nullable List<Bytes> markersOf(PackEntry entry) {
-        Backtrace changes = pack.state().changesOf(entry.number());
-        Backtrace.VersionRecord record = Objects.requireNonNullElse(changes.version(), entry.record());
-        return record.isCurrent() || changes.isPending() ? null : record.newer();
+    /**
+     * Finds the slots that a garbage entry lists, or whose deletion release 0.2 has begun, and journals their versions.
+     */
+    private CompletableFuture<Void> findReleased(List<PackEntry> left) {
+        Map<Bytes, Set<CellAddress>> rows = new LinkedHashMap<>();
+        left.forEach(entry -> rows.computeIfAbsent(entry.key(), key -> new LinkedHashSet<>())
+                .addAll(List.of(
+                        GarbageEntry.cell(entry.slot().address().id()),
+                        DoubtfulObject.cell(entry.slot().address().id()))));
+        return bucket.index().readRows(rows).thenCompose(cells -> {
+            List<PackEntry> free = left.stream()
+                    .filter(entry -> {
+                        Map<CellAddress, Bytes> row = requireNonNull(cells.get(entry.key()));
+                        String slot = entry.slot().address().id();
+                        return row.containsKey(GarbageEntry.cell(slot))
+                                || pack.state().mayBeDead(entry.number())
+                                        && !row.containsKey(DoubtfulObject.cell(slot));
+                    })
+                    .toList();
+            return bucket.storage()
+                    .journalNow(
+                            bucket.bucketId(),
+                            free.stream().map(VersionName::of).toList())
+                    .thenRun(() -> free.forEach(entry -> released.set(entry.number())))
+                    .exceptionallyCompose(FutureFailures.ignoring(StoreException.Full.class));
+        });
     }
 
     /**
@@ -112,20 +136,14 @@ final class PackCompaction {
             if (now == null) {
                 return completedFuture(true);
             }
-            // Only a mark from before the read of the index counts: a later one may be that of a new doubt.
+
             List<PackEntry> kept = pack.entries().stream()
-                    .filter(entry -> !now.isDead(entry.number())
-                            && !(unreferenced.get(entry.number())
-                                    && pack.state().mayBeDead(entry.number())))
+                    .filter(entry -> !now.isDead(entry.number()) && !released.get(entry.number()))
                     .toList();
             if (kept.isEmpty()) {
                 return bucket.packs().remove(address()).thenApply(unused -> true);
             }
-            if (moving.size() < pack.remaining().size()) {
-                // The next inspection may choose the same entries again, which must not keep the garbage for ever.
-                return bucket.queueEvery(bucket.settings().eraseWithin(), address(), PackTask.Kind.ERASE)
-                        .thenCompose(queued -> bucket.queue(PackTask.changed(address())));
-            }
+
             return shrink(now, kept).thenCompose(unused -> bucket.queueEvery(retry, address(), PackTask.Kind.ERASE));
         });
     }

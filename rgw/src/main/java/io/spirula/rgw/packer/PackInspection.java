@@ -2,12 +2,10 @@ package io.spirula.rgw.packer;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.spirula.rgw.backtrace.Backtrace;
 import io.spirula.rgw.backtrace.BlobAddress;
 import io.spirula.rgw.pack.PackEntry;
 import io.spirula.rgw.pack.PackState;
 import io.spirula.rgw.pack.PackStore;
-import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.store.StoreException;
 import java.util.List;
 import java.util.Optional;
@@ -70,22 +68,6 @@ record PackInspection(BucketPacks bucket, PackState state, List<PackEntry> entri
     /** Returns the entries of the slots that are not known to be dead. */
     List<PackEntry> remaining() {
         return entries.stream().filter(entry -> !state.isDead(entry.number())).toList();
-    }
-
-    /** Returns the entries of the versions that a lifecycle rule has given a storage class with another pool. */
-    List<PackEntry> transitioned() {
-        return remaining().stream()
-                .filter(entry -> {
-                    Backtrace.VersionRecord changed =
-                            state.changesOf(entry.number()).version();
-                    return changed != null
-                            && !bucket.storage()
-                                    .store()
-                                    .isSamePool(
-                                            address().place(),
-                                            bucket.placeOf(ObjectVersion.CODEC.fromBytes(changed.version())));
-                })
-                .toList();
     }
 
     /** Returns whether a compaction is worth its cost now. In a full pool, any garbage is. */

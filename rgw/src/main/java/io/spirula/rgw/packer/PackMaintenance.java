@@ -1,17 +1,19 @@
 package io.spirula.rgw.packer;
 
+import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.backtrace.BlobAddress;
 import io.spirula.rgw.pack.PackTask;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketRegistry;
 import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.ObjectStorage;
+import io.spirula.rgw.store.StoreException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * The periodic work on packs: packs what stopped gateways have left in the indexes, completes their moves, and compacts
- * and merges packs. Does nothing on a store whose format has no packs.
+ * The periodic work on packs: packs and journals what stopped gateways have left in the indexes, completes their moves,
+ * and compacts and merges packs. Does nothing on a store whose format has no packs.
  */
 public record PackMaintenance(BucketRegistry buckets, ObjectStorage storage, IdGenerator ids, PackSettings settings) {
     public PackMaintenance(BucketRegistry buckets, ObjectStorage storage, IdGenerator ids) {
@@ -23,15 +25,17 @@ public record PackMaintenance(BucketRegistry buckets, ObjectStorage storage, IdG
         return eachBucket(bucket -> run(bucket, false));
     }
 
-    /** Converts the buckets that have versions from before packs existed. */
-    public CompletableFuture<Void> convert() {
-        return eachBucket(bucket -> new BucketConversion(bucket, false).run());
+    /** Packs and journals what stopped gateways have left, like {@link #run}, but frees no space. */
+    public CompletableFuture<Void> sweepMarks() {
+        return eachBucket(bucket -> new MarkPass(bucket, false).run());
     }
 
     /** Packs all small versions, and compacts each pack that has any garbage, without waiting for either to be due. */
     public CompletableFuture<Void> runAllNow() {
-        return eachBucket(bucket -> new BucketConversion(bucket, true)
-                .run()
+        return eachBucket(bucket -> storage.journal(bucket.bucketId())
+                .completeIfNeeded()
+                .exceptionallyCompose(FutureFailures.ignoring(StoreException.Full.class))
+                .thenCompose(unused -> storage.garbageCollector().collectSlots(bucket.bucketId()))
                 .thenCompose(unused -> run(bucket, true))
                 // The first pass may have queued tasks before its own position.
                 .thenCompose(unused -> new PackQueuePass(bucket, true).run()));
@@ -47,10 +51,7 @@ public record PackMaintenance(BucketRegistry buckets, ObjectStorage storage, IdG
         return bucket.queue(task)
                 .thenCompose(queued -> PackInspection.of(bucket, pack))
                 .thenCompose(found -> PackCompaction.runAll(
-                        bucket,
-                        found.stream()
-                                .map(it -> new PackCompaction(it, it.remaining()))
-                                .toList()))
+                        bucket, found.stream().map(it -> new PackCompaction(it)).toList()))
                 .thenCompose(unused -> bucket.dequeue(task))
                 .thenAccept(dequeued -> {});
     }
@@ -68,11 +69,11 @@ public record PackMaintenance(BucketRegistry buckets, ObjectStorage storage, IdG
                 : CompletableFuture.allOf();
     }
 
-    /** The queue is served even if the notes fail, because packing may need the space that compaction frees. */
+    /** The queue is served even if the marks fail, because packing may need the space that compaction frees. */
     private CompletableFuture<Void> run(BucketPacks bucket, boolean evenIfNotDue) {
-        CompletableFuture<Void> notes = new NotePass(bucket, evenIfNotDue).run();
-        return notes.handle((unused, error) -> true)
+        CompletableFuture<Void> marks = new MarkPass(bucket, evenIfNotDue).run();
+        return marks.handle((unused, error) -> true)
                 .thenCompose(unused -> new PackQueuePass(bucket, evenIfNotDue).run())
-                .thenCompose(unused -> notes);
+                .thenCompose(unused -> marks);
     }
 }

@@ -111,9 +111,8 @@ final class PackQueuePass {
             if (pack.isSparse()
                     || isDue.test(PackTask.Kind.ERASE) && pack.state().hasGarbage()) {
                 sparse.add(pack);
-                compactions.add(new PackCompaction(pack, pack.remaining()));
-            } else if (!pack.transitioned().isEmpty()) {
-                compactions.add(new PackCompaction(pack, pack.transitioned()));
+                compactions.add(new PackCompaction(pack));
+
             } else if (pack.isSmall() && isDue.test(PackTask.Kind.MERGE)) {
                 small.add(pack);
             } else {
@@ -164,7 +163,7 @@ final class PackQueuePass {
                 == 1) {
             return postpone(pack);
         }
-        compactions.add(new PackCompaction(pack, pack.remaining()));
+        compactions.add(new PackCompaction(pack));
         return CompletableFuture.allOf();
     }
 

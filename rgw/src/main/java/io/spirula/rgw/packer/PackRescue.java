@@ -11,6 +11,8 @@ import io.spirula.rgw.backtrace.BlobAddress;
 import io.spirula.rgw.pack.PackSlot;
 import io.spirula.rgw.pack.PackTask;
 import io.spirula.rgw.storage.ObjectVersion;
+import io.spirula.rgw.storage.VersionName;
+import io.spirula.rgw.storage.VersionState;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
@@ -72,15 +74,15 @@ final class PackRescue {
         if (slot == null) {
             return CompletableFuture.allOf();
         }
-        var query = new IndexedVersion.Query(entry.row(), version.order(), List.of());
+        var query = new VersionName(entry.row(), version.name());
         return isDamaged
                 .computeIfAbsent(slot.pack(), this::inspect)
                 .thenCompose(damaged -> damaged ? bucket.packs().body(slot) : completedFuture(Optional.<Bytes>empty()))
                 .thenCompose(body -> body.isEmpty()
                         ? CompletableFuture.allOf()
-                        : IndexedVersion.read(bucket.index(), List.of(query)).thenAccept(now -> {
+                        : VersionState.read(bucket.index(), List.of(query)).thenAccept(now -> {
                             if (now.getFirst().isIn(slot)) {
-                                loads.add(new PackMover.Load(now.getFirst(), body.get(), null, 0));
+                                loads.add(new PackMover.Load(now.getFirst(), body.get(), 0));
                             }
                         }));
     }

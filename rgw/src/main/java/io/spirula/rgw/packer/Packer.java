@@ -4,11 +4,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
-import io.spirula.rgw.pack.PackIntake;
-import io.spirula.rgw.pack.PackNote;
 import io.spirula.rgw.storage.BucketRegistry;
 import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.ObjectStorage;
+import io.spirula.rgw.storage.PackIntake;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.BackgroundTasks;
@@ -79,7 +78,7 @@ public final class Packer implements PackIntake, AutoCloseable {
     }
 
     @Override
-    public synchronized void add(String bucketId, PackNote.Unpacked version) {
+    public synchronized void add(String bucketId, PackIntake.Unpacked version) {
         backlogs.computeIfAbsent(placeOf(version.storageClass()), unused -> new PoolBacklog(settings, reactor.clock()))
                 .add(bucketId, version);
         if (!isTicking) {
@@ -159,13 +158,13 @@ public final class Packer implements PackIntake, AutoCloseable {
 
     private CompletableFuture<Boolean> pack(PoolBacklog backlog, PoolBacklog.Batch batch) {
         return new PackMover(new BucketPacks(storage, ids, batch.bucketId, settings))
-                .pack(batch.versions)
+                .pack(List.copyOf(batch.versions))
                 .thenApply(unused -> true)
                 .exceptionally(BucketRegistry.ifRemoved(false))
                 .whenComplete((packed, error) -> end(backlog, batch, error));
     }
 
-    /** The versions of a damaged index keep their notes, but must not hold up the uploads to other buckets. */
+    /** The versions of a damaged index keep their marks, but must not hold up the uploads to other buckets. */
     private synchronized void end(PoolBacklog backlog, PoolBacklog.Batch batch, @Nullable Throwable error) {
         if (error == null || Futures.cause(error) instanceof StoreException.Damaged) {
             backlog.done(batch);
@@ -195,7 +194,7 @@ public final class Packer implements PackIntake, AutoCloseable {
                 .toList();
     }
 
-    /** Starts no further packs. The versions that are left keep their notes. */
+    /** Starts no further packs. The versions that are left keep their marks. */
     @Override
     public synchronized void close() {
         isClosed = true;

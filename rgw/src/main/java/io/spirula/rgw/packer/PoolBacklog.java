@@ -1,14 +1,15 @@
 package io.spirula.rgw.packer;
 
 import io.spirula.common.env.Clock;
-import io.spirula.rgw.pack.PackNote;
+import io.spirula.rgw.storage.PackIntake;
+import io.spirula.rgw.storage.VersionName;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.SequencedMap;
@@ -27,7 +28,7 @@ final class PoolBacklog {
     /** Versions of one bucket. */
     static final class Batch {
         final String bucketId;
-        final List<PackNote.Unpacked> versions = new ArrayList<>();
+        final Set<VersionName> versions = new LinkedHashSet<>();
         private final long sinceNanos;
         private long dueNanos;
         private long weight;
@@ -58,7 +59,7 @@ final class PoolBacklog {
 
     private final Queue<Batch> failed = new ArrayDeque<>();
     private final List<Batch> inFlight = new ArrayList<>();
-    private final Set<Long> tokens = new HashSet<>();
+    private long versions;
     private long weight;
 
     /** The least time between two retries, or 0 after a success. Each failed attempt leaves a task in the index. */
@@ -72,12 +73,12 @@ final class PoolBacklog {
         lastRetryNanos = clock.nanoTime();
     }
 
-    /** Adds a version, unless it waits already. */
-    void add(String bucketId, PackNote.Unpacked version) {
-        if (!tokens.add(version.token())) {
+    /** Adds a version, unless its bucket's open batch has it. */
+    void add(String bucketId, PackIntake.Unpacked version) {
+        Batch last = open.get(bucketId);
+        if (last != null && last.versions.contains(version.name())) {
             return;
         }
-        Batch last = open.get(bucketId);
         if (last != null && last.weight + version.weight() > settings.packBytes()) {
             (last.removals > last.versions.size() / 16 ? shortLived : full).add(last);
             open.remove(bucketId);
@@ -88,7 +89,8 @@ final class PoolBacklog {
                         id,
                         clock.nanoTime(),
                         clock.nanoTime() + settings.delay().toNanos()));
-        batch.versions.add(version);
+        batch.versions.add(version.name());
+        versions++;
         batch.weight += version.weight();
         weight += version.weight();
     }
@@ -134,7 +136,7 @@ final class PoolBacklog {
 
     void done(Batch batch) {
         inFlight.remove(batch);
-        batch.versions.forEach(version -> tokens.remove(version.token()));
+        versions -= batch.versions.size();
         weight -= batch.weight;
         retryPauseNanos = 0;
     }
@@ -155,7 +157,7 @@ final class PoolBacklog {
     }
 
     long versions() {
-        return tokens.size();
+        return versions;
     }
 
     /** Returns the time for which the oldest version has waited. */

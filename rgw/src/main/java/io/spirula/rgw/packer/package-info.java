@@ -7,7 +7,7 @@
  *   <li>A version never returns to a location that it has left.
  *   <li>An interrupted move is completed, never undone. So the late commit of a paused gateway fails.
  *   <li>A pack is compacted or removed only after its own move is complete.
- *   <li>A slot that the index lacks is given up only if a mark shows that a request has changed it.
+ *   <li>A slot is given up only when the bucket's journal has the change that has left it.
  * </ol>
  */
 @org.jspecify.annotations.NullMarked

@@ -1,53 +1,65 @@
 package io.spirula.rgw.repair;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.env.Futures;
 import io.spirula.common.stream.AsyncLoop;
-import io.spirula.common.stream.LoopStep;
-import io.spirula.rgw.backtrace.BacktraceStore;
+import io.spirula.common.stream.FutureFailures;
+import io.spirula.rgw.backtrace.Backtrace;
 import io.spirula.rgw.backtrace.BlobAddress;
 import io.spirula.rgw.backtrace.BlobOwner;
+import io.spirula.rgw.journal.DamagedJournalException;
+import io.spirula.rgw.journal.EntryStream;
+import io.spirula.rgw.journal.JournalEntry;
+import io.spirula.rgw.journal.PoolJournal;
 import io.spirula.rgw.pack.PackEntry;
 import io.spirula.rgw.pack.PackSlot;
+import io.spirula.rgw.pack.PackState;
+import io.spirula.rgw.pack.PackStore;
+import io.spirula.rgw.pack.PackTask;
 import io.spirula.rgw.packer.PackSettings;
+import io.spirula.rgw.storage.BlobRef;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.StoragePools;
+import io.spirula.rgw.storage.BucketJournal;
+import io.spirula.rgw.storage.ObjectStorage;
+import io.spirula.rgw.storage.SharedData;
+import io.spirula.rgw.storage.SharedReference;
+import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.RowCompareAndSet;
+import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreRepair;
-import io.spirula.rgw.store.StoreRepair.RangeRebuild;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
+import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first pass of a rebuild: lists the data pools, and notes the bucket's blobs whose keys lie in the damaged ranges.
- * The notes go to a scratch table, which sorts them by key and keeps the memory bounded. The table also holds the
- * position in the listing, so that an interrupted scan continues there.
- *
- * <p>The notes of a key sort as follows: its versions from the newest to the oldest, and then its other blobs. A blob
- * that a version claims as a part directly follows the note of that claim.
+ * The first pass of a rebuild: lists the data pools, and notes the bucket's data whose keys lie in some ranges. The
+ * notes go to a scratch table, which sorts them by key and keeps the memory bounded. The table also holds the position
+ * in the listing, so that an interrupted scan continues there.
  */
 final class BlobScan {
-    /** The section of the notes. */
-    static final TableSection NOTES = TableSection.CURRENT;
+    private static final TableSection NOTES = TableSection.CURRENT;
 
-    /** The first byte of the column of a note about an anchor. */
-    static final String VERSION = "a";
+    /** The start of a note's name, which sorts before those of a journal's entries. */
+    private static final String NOTE = "!";
 
-    /** The last byte of the column of a note about an anchor whose list of parts was unreadable. */
-    static final String INCOMPLETE = "?";
-
-    private static final String BLOB = "b";
+    private static final int PAGE = 1000;
     private static final CellAddress POSITION = new CellAddress(TableSection.SETTING);
     private static final int PARALLEL = 32;
 
@@ -74,53 +86,74 @@ final class BlobScan {
         }
     }
 
+    private final ObjectStorage storage;
     private final GatewayStore store;
-    private final StoragePools pools;
-    private final BacktraceStore backtraces;
+    private final StoreRepair driver;
     private final Bucket bucket;
-    private final List<RangeRebuild> ranges;
+    private final Predicate<Bytes> isWanted;
+    private final List<String> lossIds;
     private final RepairProgress progress;
     private final Table scratch;
 
+    /** @param lossIds the names of the losses that the wanted keys belong to */
     BlobScan(
-            GatewayStore store,
-            StoragePools pools,
-            BacktraceStore backtraces,
+            ObjectStorage storage,
             Bucket bucket,
-            List<RangeRebuild> ranges,
+            Predicate<Bytes> isWanted,
+            List<String> lossIds,
             RepairProgress progress) {
-        this.store = store;
-        this.pools = pools;
-        this.backtraces = backtraces;
+        this.storage = storage;
+        this.store = storage.store();
+        this.driver = store.repair().orElseThrow();
         this.bucket = bucket;
-        this.ranges = ranges;
+        this.isWanted = isWanted;
+        this.lossIds = lossIds;
         this.progress = progress;
         scratch = store.table(bucket.rebuildTable());
     }
 
-    /** Returns the column of the note that a version claims a blob. Such a note has an empty value. */
-    static Bytes claim(String blobId) {
-        return Bytes.of(BLOB + blobId + " ");
+    /** Returns the data that an entry of {@link #notes} stands for, or null for another entry. */
+    static @Nullable BlobRef dataOf(JournalEntry entry) {
+        return entry.name().startsWith(NOTE) ? BlobRef.CODEC.fromBytes(entry.value()) : null;
     }
 
-    /** Scans to the end, and returns the scratch table. */
-    CompletableFuture<Table> run() {
-        return start().thenCompose(first -> AsyncLoop.iterate(
-                first,
-                at -> at.places.isEmpty()
-                        ? CompletableFuture.completedFuture(LoopStep.last(scratch))
-                        : scanPage(at).thenApply(LoopStep::next)));
+    /** Returns the notes of a finished scan as entries that merge with those of a journal. */
+    EntryStream notes(StoreRepair.RowRange range) {
+        AtomicReference<Optional<ScanPosition>> next =
+                new AtomicReference<>(Optional.of(new ScanPosition(NOTES, range.from(), Bytes.EMPTY)));
+        return () -> requireNonNull(next.get())
+                .map(from -> from.scan(scratch, PAGE).thenApply(read -> {
+                    Table.Page page = read.takeWhile(note -> !range.endsBefore(note.row()));
+                    next.set(Optional.ofNullable(from.after(page)));
+                    return page.entries().stream()
+                            .map(note -> new JournalEntry(
+                                    note.row(), NOTE + note.column().utf8(), Instant.EPOCH, true, note.value()))
+                            .toList();
+                }))
+                .orElseGet(EntryStream.EMPTY::next);
+    }
+
+    /** Scans to the end. */
+    CompletableFuture<Void> run() {
+        return start().thenCompose(first -> AsyncLoop.follow(
+                        first,
+                        at -> at.places.isEmpty()
+                                ? completedFuture(Optional.empty())
+                                : scanPage(at).thenApply(Optional::of)))
+                .thenCompose(x -> noteCopiesOfGarbage());
+    }
+
+    /** A copy may have come from another bucket. It holds the only data if its source has been deleted since. */
+    private CompletableFuture<Void> noteCopiesOfGarbage() {
+        return storage.garbageCollector()
+                .eachEntry(garbage -> AsyncLoop.each(SharedData.anchorsOf(garbage.blobs()), this::note));
     }
 
     /**
      * Continues an earlier scan only if it has covered the same losses, because clients have changed all other keys.
      */
     private CompletableFuture<Position> start() {
-        List<String> lossIds =
-                ranges.stream().map(RangeRebuild::lossId).distinct().toList();
-        return backtraces
-                .driver()
-                .isDamaged(bucket.rebuildTable(), false)
+        return driver.isDamaged(bucket.rebuildTable(), false)
                 .thenCompose(unusable -> unusable
                         ? CompletableFuture.completedFuture(Map.<CellAddress, Bytes>of())
                         : scratch.read(Bytes.EMPTY, List.of(POSITION)))
@@ -133,7 +166,7 @@ final class BlobScan {
                         return CompletableFuture.completedFuture(earlier);
                     }
                     Position first =
-                            new Position(lossIds, backtraces.driver().places(pools.placement()), Bytes.EMPTY, 0);
+                            new Position(lossIds, driver.places(storage.pools().placement()), Bytes.EMPTY, 0);
                     return store.dropTable(bucket.rebuildTable())
                             .thenCompose(x -> store.createTable(bucket.rebuildTable()))
                             .thenCompose(x -> save(null, first));
@@ -154,69 +187,84 @@ final class BlobScan {
 
     private CompletableFuture<Position> scanPage(Position at) {
         String place = at.places.getFirst();
-        return backtraces
-                .driver()
-                .listBlobs(place, BlobOwner.idPrefix(bucket.id()), at.cursor)
+        return driver.listBlobs(place, BlobOwner.idPrefix(bucket.id()), at.cursor)
                 .thenCompose(page -> AsyncLoop.each(
                                 page.ids(),
                                 PARALLEL,
                                 id -> PackSlot.isPack(id)
                                         ? notePack(new BlobAddress(place, id))
-                                        : note(new BlobAddress(place, id)))
+                                        : PoolJournal.isPart(id)
+                                                ? AsyncLoop.each(
+                                                        storage.journal(bucket.id()).all().stream()
+                                                                .filter(journal ->
+                                                                        store.isSamePool(journal.place(), place))
+                                                                .toList(),
+                                                        journal -> journal.removeIfUnlisted(id)
+                                                                .exceptionallyCompose(FutureFailures.ignoring(
+                                                                        DamagedJournalException.class)))
+                                                : note(new BlobAddress(place, id)))
                         .thenCompose(x -> {
                             progress.advance("data objects scanned", page.examined());
                             return save(at, at.after(page, progress.skippedBlobs()));
                         }));
     }
 
-    private boolean isLost(Bytes key) {
-        return ranges.stream().anyMatch(lost -> lost.range().contains(key));
-    }
-
     private CompletableFuture<Void> notePack(BlobAddress address) {
-        return ScannedPack.read(store, bucket, address, progress).thenCompose(found -> {
-            ScannedPack pack = found.orElse(null);
-            if (pack == null) {
-                return CompletableFuture.allOf();
-            }
-            List<PackEntry> lost =
-                    pack.entries().stream().filter(entry -> isLost(entry.key())).toList();
-            return CompletableFuture.allOf(
-                    AsyncLoop.each(lost, PARALLEL, entry -> scratch.commit(SlotNote.of(pack.state(), entry))),
-                    remind(pack));
-        });
+        PackStore packs = new PackStore(store);
+        return packs.state(address)
+                .thenCompose(found -> AsyncLoop.each(
+                        found.filter(pack -> pack.header().bucketId().equals(bucket.id())).stream()
+                                .toList(),
+                        pack -> packs.directory(pack).thenCompose(entries -> notePack(pack, entries))))
+                .exceptionallyCompose(
+                        error -> skipIfUnreadable(address, error, progress).thenAccept(x -> {}));
     }
 
-    /**
-     * Leaves a {@link ScannedPack#reminder} at the first key of a pack that needs work, or a note if that key is lost.
-     */
-    private CompletableFuture<Boolean> remind(ScannedPack pack) {
-        if (pack.state().isPristine() && !PackSettings.DEFAULT.isSmall(pack.entries())) {
-            return CompletableFuture.completedFuture(false);
-        }
-        Bytes key = pack.entries().getFirst().key();
-        BlobAddress address = pack.state().address();
-        return isLost(key)
-                ? scratch.commit(new RowCompareAndSet(key)
-                        .put(new CellAddress(NOTES, Bytes.of(BLOB + address.id())), BlobAddress.CODEC.toBytes(address)))
-                : store.table(bucket.table())
-                        .commit(ScannedPack.reminder(key, address).evenIfSealed());
+    /** Also queues a pack that needs work, because its tasks may be lost. A note stands for the task if its row is. */
+    private CompletableFuture<?> notePack(PackState pack, List<PackEntry> entries) {
+        RowCompareAndSet task = PackTask.changed(pack.address()).insertion();
+        CompletableFuture<?> queued = pack.isPristine() && !PackSettings.DEFAULT.isSmall(entries)
+                ? CompletableFuture.allOf()
+                : isWanted.test(task.row())
+                        ? note(
+                                task.row(),
+                                new BlobRef(
+                                        pack.address().place(), pack.address().id(), 0, BlobStore.PIECE_BYTES))
+                        : store.table(bucket.table()).commit(task.evenIfSealed());
+        return queued.thenCompose(x -> AsyncLoop.each(
+                entries.stream().filter(entry -> !pack.isDead(entry.number())).toList(),
+                BucketJournal.PARALLEL_COMMITS,
+                entry -> note(entry.key(), BlobRef.of(entry.slot()))));
     }
 
     private CompletableFuture<Void> note(BlobAddress blob) {
-        return backtraces
-                .read(blob)
-                .thenCompose(backtrace -> {
-                    BlobOwner owner = backtrace.owner();
-                    return owner == null || !owner.bucketId().equals(bucket.id()) || !isLost(owner.key())
-                            ? CompletableFuture.completedFuture(Optional.<RowCompareAndSet>empty())
-                            : RecordedVersion.read(backtraces, backtrace)
-                                    .thenApply(found -> Optional.of(notes(owner.key(), blob, found.orElse(null))));
+        return driver.attributes(blob.place(), blob.id())
+                .thenApply(attributes -> {
+                    Map<BlobRef, Bytes> keys = new LinkedHashMap<>();
+                    BlobOwner owner = new Backtrace(attributes).owner();
+                    if (owner != null
+                            && owner.bucketId().equals(bucket.id())
+                            && !attributes.containsKey(SharedData.RELEASED)) {
+                        keys.put(
+                                new BlobRef(blob.place(), blob.id(), owner.maxLength(), owner.pieceBytes()),
+                                owner.key());
+                    }
+                    SharedReference.in(attributes).stream()
+                            .filter(reference -> reference.bucketId().equals(bucket.id()))
+                            .forEach(reference -> keys.put(reference.on(blob), reference.key()));
+                    return Optional.of(keys);
                 })
                 .exceptionallyCompose(error -> skipIfUnreadable(blob, error, progress))
-                .thenCompose(notes -> notes.isEmpty()
-                        ? CompletableFuture.allOf()
-                        : scratch.commit(notes.get()).thenAccept(held -> {}));
+                .thenCompose(keys ->
+                        AsyncLoop.each(keys.orElse(Map.of()).entrySet(), data -> note(data.getValue(), data.getKey())));
+    }
+
+    private CompletableFuture<Boolean> note(Bytes key, BlobRef data) {
+        return isWanted.test(key)
+                ? scratch.commit(new RowCompareAndSet(key)
+                        .put(new CellAddress(NOTES, Bytes.of(data.hold())), BlobRef.CODEC.toBytes(data))
+                        .oneOfMany())
+                : completedFuture(false);
     }
 
     /** Reports a blob whose backtrace is damaged, which must not keep the other objects from being restored. */
@@ -229,17 +277,5 @@ final class BlobScan {
         progress.addSkippedBlobs(1);
         progress.say("skipping the blob " + blob.id() + ", whose backtrace cannot be read: " + cause.getMessage());
         return CompletableFuture.completedFuture(Optional.empty());
-    }
-
-    private static RowCompareAndSet notes(Bytes key, BlobAddress blob, @Nullable RecordedVersion found) {
-        String column = found == null
-                ? BLOB + blob.id() + "!"
-                : VERSION + found.version().order() + blob.id() + (found.blobs().isEmpty() ? INCOMPLETE : "");
-        RowCompareAndSet notes = new RowCompareAndSet(key)
-                .put(new CellAddress(NOTES, Bytes.of(column)), BlobAddress.CODEC.toBytes(blob));
-        if (found != null) {
-            found.blobs().forEach(part -> notes.put(new CellAddress(NOTES, claim(part.id())), Bytes.EMPTY));
-        }
-        return notes;
     }
 }

@@ -1,44 +1,55 @@
 package io.spirula.rgw.repair;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.UriEncoding;
 import io.spirula.common.stream.AsyncLoop;
-import io.spirula.rgw.backtrace.BacktraceStore;
-import io.spirula.rgw.backtrace.BucketIndexFormat;
+import io.spirula.common.stream.FutureFailures;
+import io.spirula.rgw.journal.DamagedJournalException;
+import io.spirula.rgw.journal.JournalReader;
+import io.spirula.rgw.journal.JournalStatus;
+import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.pack.PackSlot;
-import io.spirula.rgw.storage.BlobRef;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketIndexEntry;
+import io.spirula.rgw.storage.BucketJournal;
 import io.spirula.rgw.storage.BucketRegistry;
+import io.spirula.rgw.storage.DoubtfulObject;
 import io.spirula.rgw.storage.GarbageEntry;
 import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.MultisiteLink;
 import io.spirula.rgw.storage.ObjectAttributeNames;
 import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.ObjectVersion;
+import io.spirula.rgw.storage.RecordedVersion;
 import io.spirula.rgw.storage.StorageUsage;
+import io.spirula.rgw.storage.VersionChange;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.StoreRepair;
 import io.spirula.rgw.store.StoreRepair.DamagedRange;
 import io.spirula.rgw.store.StoreRepair.RangeRebuild;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks and repairs the index of one bucket while gateways serve. Each step can be repeated after an interruption. On
- * a store without backtraces, such as that of a standalone gateway, no step finds or changes anything.
+ * a store without journals, such as that of a standalone gateway, no step finds or changes anything.
  */
 public record BucketIndexRepair(
         MultisiteLink multisite, ObjectStorage storage, IdGenerator ids, Bucket bucket, RepairProgress progress) {
     private static final int PAGE = 100;
-    private static final int PARALLEL = 16;
 
     /** The kind and the name of the bucket's document that says that its index has lost entries. */
     private static final String INDEX = "index";
@@ -50,18 +61,22 @@ public record BucketIndexRepair(
      *
      * @param ranges the ranges of keys that were rebuilt. Their unpacked objects and unfinished uploads are lost.
      * @param versions the number of restored versions
+     * @param journaledUntil the time from which changes may be undone; null if the bucket had no intact journal
      */
-    public record RebuildResult(List<DamagedRange> ranges, long versions) {
-        public static final RebuildResult NONE = new RebuildResult(List.of(), 0);
+    public record RebuildResult(
+            List<DamagedRange> ranges,
+            long versions,
+            @Nullable Instant journaledUntil) {
+        public static final RebuildResult NONE = new RebuildResult(List.of(), 0, null);
     }
 
-    private <T> CompletableFuture<T> ifSupported(T otherwise, Function<BacktraceStore, CompletableFuture<T>> step) {
-        return storage.backtraces().map(step).orElseGet(() -> CompletableFuture.completedFuture(otherwise));
+    private <T> CompletableFuture<T> ifSupported(T otherwise, Function<StoreRepair, CompletableFuture<T>> step) {
+        return storage.store().repair().map(step).orElseGet(() -> CompletableFuture.completedFuture(otherwise));
     }
 
     /** Reads the whole index, and returns the ranges of keys that are damaged. */
     public CompletableFuture<List<DamagedRange>> findDamage() {
-        return ifSupported(List.of(), store -> store.driver().findDamage(bucket.table(), this::shardRead));
+        return ifSupported(List.of(), driver -> driver.findDamage(bucket.table(), this::shardRead));
     }
 
     private void shardRead() {
@@ -77,19 +92,16 @@ public record BucketIndexRepair(
     public CompletableFuture<RebuildResult> rebuild(boolean discardUnreadable) {
         return ifSupported(
                 RebuildResult.NONE,
-                store -> store.driver()
-                        .beginRebuild(bucket.table(), discardUnreadable, this::shardRead)
+                driver -> driver.beginRebuild(bucket.table(), discardUnreadable, this::shardRead)
                         .thenCompose(ranges -> ranges.isEmpty()
                                 ? CompletableFuture.completedFuture(RebuildResult.NONE)
-                                : rebuild(store, ranges))
+                                : rebuild(ranges))
                         .thenCompose(result -> storage.store()
                                 .dropTable(bucket.rebuildTable())
-                                .thenCompose(x -> store.driver()
-                                        .giveUpSegments(
-                                                bucket.table(),
-                                                discardUnreadable,
-                                                () -> reportLostEntries()
-                                                        .exceptionally(BucketRegistry.ifRemoved(false))))
+                                .thenCompose(x -> driver.giveUpSegments(
+                                        bucket.table(),
+                                        discardUnreadable,
+                                        () -> reportLostEntries().exceptionally(BucketRegistry.ifRemoved(false))))
                                 .thenApply(x -> result)));
     }
 
@@ -97,8 +109,7 @@ public record BucketIndexRepair(
     public CompletableFuture<Void> recount() {
         return ifSupported(
                         false,
-                        store -> store.driver()
-                                .recount(
+                        driver -> driver.recount(
                                         bucket.table(),
                                         StorageUsage.COUNTERS,
                                         StorageUsage.amountsOfEntries(),
@@ -123,14 +134,10 @@ public record BucketIndexRepair(
     CompletableFuture<Boolean> findLostEntries(Supplier<CompletableFuture<?>> afterShard) {
         return ifSupported(
                 false,
-                store -> AsyncLoop.all(
+                driver -> AsyncLoop.all(
                         List.of(1, 2),
-                        pass -> store.driver()
-                                .isMiscounted(
-                                        bucket.table(),
-                                        StorageUsage.COUNTERS,
-                                        StorageUsage.amountsOfEntries(),
-                                        afterShard)));
+                        pass -> driver.isMiscounted(
+                                bucket.table(), StorageUsage.COUNTERS, StorageUsage.amountsOfEntries(), afterShard)));
     }
 
     /** Tells all gateways that the index has lost entries, until the next {@link #recount}. */
@@ -144,48 +151,84 @@ public record BucketIndexRepair(
     }
 
     /**
-     * Lists the data pools, and records as doubtful objects the versions that the index lacks, or has although they
-     * were deleted. The bucket's counters are wrong afterwards, until {@link #recount} has run.
+     * Compares the index with its journal and the data pools, and records as doubtful objects the versions that it
+     * lacks, or has although they were deleted. The bucket's counters are wrong afterwards, until {@link #recount} has
+     * run.
      */
-    public CompletableFuture<Void> compareWithBacktraces() {
-        return storage.backtraces()
-                .map(store -> new LostEntrySearch(storage.store(), storage.pools(), ids, store, bucket, progress).run())
-                .orElseGet(CompletableFuture::allOf);
+    public CompletableFuture<Void> compareWithData() {
+        return ifSupported(
+                        false,
+                        driver -> new LostEntrySearch(storage, ids, bucket, progress)
+                                .run()
+                                .thenApply(x -> true))
+                .thenAccept(x -> {});
     }
 
-    private CompletableFuture<RebuildResult> rebuild(BacktraceStore store, List<RangeRebuild> ranges) {
+    private CompletableFuture<RebuildResult> rebuild(List<RangeRebuild> ranges) {
+        BucketJournal journal = storage.journal(bucket.id());
+        BlobScan scan = new BlobScan(
+                storage,
+                bucket,
+                key -> ranges.stream().anyMatch(lost -> lost.range().contains(key)),
+                ranges.stream().map(RangeRebuild::lossId).distinct().toList(),
+                progress);
         progress.say("scanning the data pools for " + ranges.size() + " damaged range(s) of keys");
-        return new BlobScan(storage.store(), storage.pools(), store, bucket, ranges, progress)
-                .run()
-                .thenCompose(scratch -> {
-                    progress.say("writing the index");
-                    return AsyncLoop.map(
-                            ranges,
-                            range -> new RangeRestoration(multisite, storage, ids, store, bucket, range, progress)
-                                    .run(scratch));
-                })
-                .thenApply(counts -> new RebuildResult(
-                        ranges.stream().map(RangeRebuild::range).toList(),
-                        counts.stream().mapToLong(Long::longValue).sum()));
+        return AsyncLoop.each(
+                        journal.all(),
+                        each -> each.beginRebuild()
+                                .exceptionallyCompose(FutureFailures.ignoring(DamagedJournalException.class)))
+                .thenCompose(x -> scan.run())
+                .thenCompose(x -> isIntact(journal, ranges))
+                .thenCompose(isIntact -> JournalReader.salvage(journal.all(), StoreRepair.RowRange.ALL)
+                        .thenCompose(heads -> {
+                            progress.say("writing the index");
+                            Optional<JournalStatus> status = heads.status().filter(found -> isIntact);
+                            var evidence = new KeyRestoration.Evidence(
+                                    isIntact,
+                                    isIntact
+                                            && status.filter(JournalStatus::isComplete)
+                                                    .isEmpty(),
+                                    status.map(JournalStatus::lateFrom).orElse(Instant.MAX));
+                            return AsyncLoop.map(ranges, range -> restore(journal, scan, range, evidence))
+                                    .thenCompose(counts -> (isIntact ? journal.completeIfNeeded() : journal.rewrite())
+                                            .thenCompose(x -> journal.current())
+                                            .thenCompose(current -> current.updateStatus(
+                                                    now -> Optional.of(now.rebuiltAt(ids.steadyNow()))))
+                                            .thenApply(x -> new RebuildResult(
+                                                    ranges.stream()
+                                                            .map(RangeRebuild::range)
+                                                            .toList(),
+                                                    counts.stream()
+                                                            .mapToLong(Long::longValue)
+                                                            .sum(),
+                                                    status.map(JournalStatus::coveredUntil)
+                                                            .orElse(null))));
+                        }));
     }
 
-    /** Corrects the backtraces that gateways have left incomplete. Returns their number. */
-    public CompletableFuture<Long> refreshBacktraces() {
-        Table index = storage.store().table(bucket.table());
-        LongAdder changed = new LongAdder();
-        return ifSupported(0L, store -> {
-            Function<Table.Entry, CompletableFuture<Void>> refresh =
-                    entry -> store.refresh(index, entry.row(), store.format().version(entry.value()), false)
-                            .thenAccept(isChanged -> {
-                                changed.add(isChanged ? 1 : 0);
-                                progress.advance("versions compared with their backtraces", 1);
-                            });
-            return AsyncLoop.each(
-                            List.of(TableSection.CURRENT, TableSection.VERSION),
-                            section -> ScanPosition.start(section)
-                                    .eachPage(index, PAGE, page -> AsyncLoop.each(page, PARALLEL, refresh)))
-                    .thenApply(x -> changed.sum());
-        });
+    private static StoreRepair.RowRange rowsOf(RangeRebuild lost) {
+        return new StoreRepair.RowRange(lost.range().from(), lost.range().to());
+    }
+
+    private CompletableFuture<Boolean> isIntact(BucketJournal journal, List<RangeRebuild> ranges) {
+        return AsyncLoop.each(
+                        ranges,
+                        range -> journal.read(rowsOf(range))
+                                .thenCompose(reader -> reader.eachPage(page -> CompletableFuture.allOf())))
+                .thenApply(x -> true)
+                .exceptionallyCompose(FutureFailures.on(DamagedJournalException.class, () -> {
+                    progress.say("the journal is damaged, too, so the objects will be listed as doubtful");
+                    return completedFuture(false);
+                }));
+    }
+
+    private CompletableFuture<Long> restore(
+            BucketJournal journal, BlobScan scan, RangeRebuild range, KeyRestoration.Evidence evidence) {
+        return (evidence.trustsJournal()
+                        ? journal.read(rowsOf(range))
+                        : JournalReader.salvage(journal.all(), rowsOf(range)))
+                .thenCompose(reader -> new RangeRestoration(multisite, storage, ids, bucket, range, progress)
+                        .run(reader.under(scan.notes(rowsOf(range))), evidence));
     }
 
     /**
@@ -204,72 +247,118 @@ public record BucketIndexRepair(
 
     /** Gives up a doubtful object, and queues its data for garbage collection. */
     public CompletableFuture<Boolean> delete(DoubtfulObject doubt) {
-        RowCompareAndSet change = new RowCompareAndSet(doubt.key()).remove(doubt.cell(), doubt.toBytes());
-        if (doubt.blobs().stream().map(BlobRef::address).anyMatch(PackSlot::isSlot)) {
-            change.addAll(ScannedPack.reminder(
-                    doubt.key(), PackSlot.packOf(doubt.blobs().getFirst().address())));
-        } else if (!doubt.blobs().isEmpty()) {
-            GarbageEntry garbage =
-                    new GarbageEntry(ids.clock().steadyNow().plus(storage.garbageDelay()), doubt.blobs());
-            change.put(GarbageEntry.cell(ids.unique()), GarbageEntry.CODEC.toBytes(garbage));
-        }
-        return storage.store().table(bucket.table()).commit(change);
+        Table index = storage.index(bucket);
+        return index.find(doubt.key(), doubt.cell(), value -> value)
+                .thenCompose(stored -> stored == null
+                        ? completedFuture(false)
+                        : index.commit(new GarbageEntry(
+                                        ids.steadyNow().plus(storage.garbageDelay()),
+                                        doubt.blobs(),
+                                        GarbageEntry.REPAIR)
+                                .addTo(new RowCompareAndSet(doubt.key()).remove(doubt.cell(), stored))));
     }
 
     /**
      * Restores a doubtful version at its old place among the versions of its key. Its last ACL and lock are not known,
      * so it becomes private, and gets a legal hold in a bucket with Object Lock. Returns false, and changes nothing, if
-     * the backtrace records no complete version, or if the key has another version with the same id.
+     * no complete version is known, if its data is gone, or if the key has another version with the same id.
      */
     public CompletableFuture<Boolean> restore(DoubtfulObject doubt) {
-        if (doubt.blobs().isEmpty()) {
-            return CompletableFuture.completedFuture(false);
-        }
-        return ifSupported(
-                false,
-                store -> store.read(doubt.blobs().getFirst().address())
-                        .thenCompose(anchor -> RecordedVersion.read(store, anchor))
-                        .thenCompose(found -> found.filter(
-                                        recorded -> !recorded.anchor().isDeleted()
-                                                && !recorded.blobs().isEmpty())
-                                .map(recorded -> restore(store, doubt, recorded))
-                                .orElseGet(() -> CompletableFuture.completedFuture(false))));
+        return versionOf(doubt)
+                .thenCompose(found -> found.isEmpty()
+                        ? completedFuture(false)
+                        : FoundData.exists(storage.store(), found.get())
+                                .thenCompose(exists -> exists ? restore(doubt, found.get()) : completedFuture(false)));
     }
 
-    private CompletableFuture<Boolean> restore(BacktraceStore store, DoubtfulObject doubt, RecordedVersion recorded) {
-        ObjectVersion restricted = recorded.version().withAcl(Bytes.EMPTY);
-        ObjectVersion version =
-                bucket.objectLock() ? restricted.withAttribute(ObjectAttributeNames.LEGAL_HOLD, "ON") : restricted;
+    /** A doubt that an older release has listed has its version in the backtrace. */
+    private CompletableFuture<Optional<RecordedVersion>> versionOf(DoubtfulObject doubt) {
+        return doubt.recorded() != null || doubt.blobs().isEmpty()
+                ? completedFuture(Optional.ofNullable(doubt.recorded()))
+                : FoundData.read(storage.store(), doubt.blobs().getFirst())
+                        .thenApply(found -> found.flatMap(FoundData::whole));
+    }
+
+    /** Returns a version whose last ACL and lock are not known: it is private, and has a legal hold if it can. */
+    static ObjectVersion restricted(ObjectVersion version, Bucket bucket) {
+        ObjectVersion hidden = version.withAcl(Bytes.EMPTY);
+        return bucket.objectLock() && !version.deleteMarker()
+                ? hidden.withAttribute(ObjectAttributeNames.LEGAL_HOLD, "ON")
+                : hidden;
+    }
+
+    /**
+     * Moves the data of a doubtful object to the pool of its storage class. Fails like each move of a
+     * {@link BlobMover}.
+     */
+    public CompletableFuture<Void> move(DoubtfulObject doubt) {
+        Table index = storage.index(bucket);
+        return versionOf(doubt)
+                .thenCompose(version -> index.find(doubt.key(), doubt.cell(), value -> value)
+                        .thenCompose(stored -> {
+                            if (version.filter(found -> found.data().size()
+                                                    != doubt.blobs().size())
+                                            .isPresent()
+                                    || PackSlot.isSlot(doubt.blobs().getFirst().address())) {
+                                throw new StoreException("the doubtful object '"
+                                        + UriEncoding.encodePath(doubt.key().utf8()) + "' of bucket "
+                                        + bucket.qualifiedName()
+                                        + " cannot move: restore or delete it with 'radosgw-admin bucket check'");
+                            }
+                            String storageClass = version.map(
+                                            found -> found.version().storageClass())
+                                    .orElse("STANDARD");
+                            return storage.objects(bucket)
+                                    .mover(doubt.key())
+                                    .relocateRemains(
+                                            version.map(RecordedVersion::blobs).orElse(doubt.blobs()),
+                                            storageClass,
+                                            copies -> new DoubtfulObject(
+                                                            doubt.key(),
+                                                            copies.getFirst().id(),
+                                                            doubt.reason(),
+                                                            doubt.versionId(),
+                                                            copies,
+                                                            version.map(found -> found.moved(storageClass, copies))
+                                                                    .orElse(null))
+                                                    .addTo(new RowCompareAndSet(doubt.key())
+                                                            .remove(
+                                                                    doubt.cell(),
+                                                                    S3Error.PRECONDITION_FAILED.throwIfNull(stored))));
+                        }));
+    }
+
+    private CompletableFuture<Boolean> restore(DoubtfulObject doubt, RecordedVersion recorded) {
+        ObjectVersion version = restricted(recorded.version(), bucket);
         Table index = storage.index(bucket);
         CellAddress noncurrent = BucketIndexEntry.older(version.order());
         Bytes order = Bytes.of(version.order()); // A version that was imported again has another one.
         CellAddress keptId = BucketIndexEntry.orderOf(version.id());
-        return index.read(doubt.key(), List.of(BucketIndexEntry.CELL, noncurrent, keptId))
+        return index.read(doubt.key(), List.of(BucketIndexEntry.CELL, noncurrent, keptId, doubt.cell()))
                 .thenCompose(cells -> {
                     Bytes stored = cells.get(BucketIndexEntry.CELL);
                     BucketIndexEntry row = BucketIndexEntry.of(stored);
-                    if (row != null
-                            && (row.current().id().equals(version.id())
-                                    || cells.containsKey(noncurrent)
-                                    || !cells.getOrDefault(keptId, order).equals(order)
-                                    || version.isNull() && !row.olderNull().isEmpty())) {
+                    if (!cells.containsKey(doubt.cell())
+                            || row != null
+                                    && (row.current().id().equals(version.id())
+                                            || cells.containsKey(noncurrent)
+                                            || !cells.getOrDefault(keptId, order)
+                                                    .equals(order)
+                                            || version.isNull()
+                                                    && !row.olderNull().isEmpty())) {
                         return CompletableFuture.completedFuture(false);
                     }
                     RowCompareAndSet change = new RowCompareAndSet(doubt.key())
                             .expect(BucketIndexEntry.CELL, stored)
                             .expect(noncurrent, null);
                     recorded.blobs().forEach(blob -> change.remove(DoubtfulObject.cell(blob.id())));
-                    change.remove(doubt.cell(), doubt.toBytes());
+                    change.remove(doubt.cell(), cells.get(doubt.cell()));
                     change.put(
                             BucketIndexEntry.CELL,
                             BucketIndexEntry.withVersion(row, version, change).toBytes());
                     recorded.addBody(change);
-                    BucketIndexFormat.Version restored = store.format().version(ObjectVersion.CODEC.toBytes(version));
-                    return index.commit(change)
-                            .thenCompose(held -> held
-                                    ? store.refresh(index, doubt.key(), restored, true)
-                                            .thenApply(x -> true)
-                                    : CompletableFuture.completedFuture(false));
+                    return storage.steps(bucket.id())
+                            .commit(VersionChange.insertion(null, version, change), index::commit);
                 });
     }
 }

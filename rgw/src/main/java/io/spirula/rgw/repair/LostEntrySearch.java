@@ -1,82 +1,82 @@
 package io.spirula.rgw.repair;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
-import io.spirula.rgw.backtrace.BacktraceStore;
-import io.spirula.rgw.backtrace.BlobAddress;
-import io.spirula.rgw.backtrace.BlobOwner;
-import io.spirula.rgw.backtrace.BucketIndexFormat;
-import io.spirula.rgw.backtrace.UploadClaim;
+import io.spirula.rgw.journal.DamagedJournalException;
+import io.spirula.rgw.journal.JournalEntry;
 import io.spirula.rgw.pack.PackSlot;
-import io.spirula.rgw.pack.PackStore;
-import io.spirula.rgw.repair.DoubtfulObject.Reason;
+import io.spirula.rgw.pack.PackState;
+import io.spirula.rgw.pack.PackTask;
 import io.spirula.rgw.storage.BlobRef;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketIndexEntry;
+import io.spirula.rgw.storage.BucketJournal;
+import io.spirula.rgw.storage.DoubtfulObject;
 import io.spirula.rgw.storage.GarbageEntry;
 import io.spirula.rgw.storage.IdGenerator;
+import io.spirula.rgw.storage.JournalComparison;
+import io.spirula.rgw.storage.KeyHoldings;
+import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.ObjectVersion;
-import io.spirula.rgw.storage.StoragePools;
+import io.spirula.rgw.storage.RecordedVersion;
+import io.spirula.rgw.storage.SharedData;
 import io.spirula.rgw.storage.UploadedPart;
+import io.spirula.rgw.storage.VersionChange;
+import io.spirula.rgw.storage.VersionName;
+import io.spirula.rgw.storage.VersionState;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.ScanPosition;
-import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.StoreRepair;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
- * Compares an index whose shards can be read with the backtraces in the data pools, while gateways serve. A shard that
- * has lost single entries, or is an older copy, differs from them. Each difference becomes a {@link DoubtfulObject}.
- * The bucket's counters must be corrected afterwards.
+ * Compares an index whose shards can be read with its journal and with the data pools, while gateways serve. A shard
+ * that has lost single entries, or is an older copy, differs from them. Each difference becomes a
+ * {@link DoubtfulObject}. The bucket's counters must be corrected afterwards.
  */
 final class LostEntrySearch {
     private static final int PAGE = 1000;
     private static final int PARALLEL = 32;
 
-    /** The age up to which an upload that has recorded its version is expected to commit it. */
+    /** The age up to which an upload or a copy that has recorded its version is expected to commit it. */
     private static final Duration COMMIT_TIME = Duration.ofMinutes(1);
 
+    private final ObjectStorage storage;
     private final GatewayStore store;
-    private final StoragePools pools;
     private final IdGenerator ids;
-    private final BacktraceStore backtraces;
     private final Bucket bucket;
     private final RepairProgress progress;
     private final Table index;
 
-    LostEntrySearch(
-            GatewayStore store,
-            StoragePools pools,
-            IdGenerator ids,
-            BacktraceStore backtraces,
-            Bucket bucket,
-            RepairProgress progress) {
-        this.store = store;
-        this.pools = pools;
+    LostEntrySearch(ObjectStorage storage, IdGenerator ids, Bucket bucket, RepairProgress progress) {
+        this.storage = storage;
+        this.store = storage.store();
         this.ids = ids;
-        this.backtraces = backtraces;
         this.bucket = bucket;
         this.progress = progress;
-        index = store.table(bucket.table());
+        index = storage.index(bucket);
     }
 
     CompletableFuture<Void> run() {
-        progress.say("comparing the index with the data pools");
+        progress.say("comparing the index with its journal and the data pools");
+        BucketJournal journal = storage.journal(bucket.id());
+        BlobScan scan = new BlobScan(storage, bucket, key -> true, List.of(ids.unique()), progress);
         return ScanPosition.start(TableSection.VERSION)
                 .eachPage(
                         index,
@@ -85,58 +85,220 @@ final class LostEntrySearch {
                                 page.stream().map(Table.Entry::row).distinct().toList(),
                                 PARALLEL,
                                 this::replaceLostNewest))
-                .thenCompose(x -> AsyncLoop.each(backtraces.driver().places(pools.placement()), this::scan))
-                // This comes last, because the scan points versions to the packs to which they have moved.
+                .thenCompose(x -> JournalComparison.run(journal, StoreRepair.RowRange.ALL, this::reconcile))
+                .thenAccept(x -> {})
+                .exceptionallyCompose(FutureFailures.on(DamagedJournalException.class, journal::rewrite))
+                .thenCompose(x -> scan.run())
+                .thenCompose(x -> scan.notes(StoreRepair.RowRange.ALL)
+                        .eachPage(page -> AsyncLoop.each(
+                                page.stream()
+                                        .collect(Collectors.groupingBy(
+                                                JournalEntry::key, LinkedHashMap::new, Collectors.toList()))
+                                        .values(),
+                                PARALLEL,
+                                this::listUnheld)))
+                .thenCompose(x -> store.dropTable(bucket.rebuildTable()))
                 .thenCompose(x -> AsyncLoop.each(
                         List.of(TableSection.CURRENT, TableSection.VERSION),
                         section -> ScanPosition.start(section)
                                 .eachPage(index, PAGE, page -> AsyncLoop.each(page, PARALLEL, this::listIfCollected))));
     }
 
+    /** Keeps what only the journal has as doubtful, and then gives the journal the state of the index. */
+    private CompletableFuture<?> reconcile(JournalComparison.Difference difference) {
+        VersionState state = difference.indexed();
+        JournalEntry entry = difference.journaled();
+        RecordedVersion journaled = entry == null ? null : RecordedVersion.of(entry);
+        RecordedVersion indexed = state.recorded();
+        Bytes key = state.name().key();
+        CompletableFuture<?> kept;
+        if (journaled != null
+                && indexed != null
+                && journaled.version().order().equals(indexed.version().order())) {
+            kept = catchUp(state, indexed, journaled);
+        } else {
+            boolean isUndone = indexed != null
+                    && entry != null
+                    && (journaled == null
+                            ? entry.time().isAfter(indexed.version().modified())
+                            : journaled
+                                            .version()
+                                            .order()
+                                            .compareTo(indexed.version().order())
+                                    < 0);
+            kept = (indexed != null && isUndone ? listUndone(key, indexed.version()) : completedFuture(false))
+                    .thenCompose(x -> journaled == null ? completedFuture(false) : listMissing(key, journaled));
+        }
+        return kept.thenCompose(x -> index.commit(state.name().mark(new RowCompareAndSet(key).evenIfSealed(), ids)))
+                .thenCompose(x -> storage.journalNow(bucket.id(), List.of(state.name())));
+    }
+
     /**
-     * Lists a version whose data is gone. Garbage collection removes the mark of a deletion together with the data, but
-     * only data that the index has given up, so its absence is evidence of the deletion that never expires.
+     * Resolves two states of one version, of which either may be the older one. The version gets the data that exists,
+     * and the stricter access.
      */
-    private CompletableFuture<Boolean> listIfCollected(Table.Entry entry) {
-        Bytes key = entry.row();
-        BucketIndexFormat.Version version = backtraces.format().version(entry.value());
-        return backtraces
-                .anchorWithoutBacktrace(index, key, version)
-                // The scan has reported the backtraces that cannot be read.
-                .exceptionallyCompose(FutureFailures.orElse(StoreException.Damaged.class, Optional.empty()))
-                .thenCompose(anchor -> anchor.isEmpty()
+    private CompletableFuture<?> catchUp(VersionState state, RecordedVersion indexed, RecordedVersion journaled) {
+        return FoundData.exists(store, journaled)
+                .thenCompose(exists -> FoundData.exists(store, indexed).thenCompose(stays -> {
+                    RecordedVersion data =
+                            exists && (!stays || indexed.version().isUnpacked()) ? journaled : indexed;
+                    ObjectVersion one = indexed.version();
+                    ObjectVersion other = journaled.version();
+                    boolean differs =
+                            !one.acl().equals(other.acl()) || !one.locks().equals(other.locks());
+                    VersionChange change = state.edit(new RecordedVersion(
+                            differs ? BucketIndexRepair.restricted(data.version(), bucket) : data.version(),
+                            data.body()));
+                    if (differs) {
+                        DoubtfulObject.about(state.name().key(), DoubtfulObject.Reason.CHANGE_INTERRUPTED, one.id())
+                                .addTo(change.row());
+                    }
+                    return storage.steps(bucket.id()).commit(change, index::commit);
+                }));
+    }
+
+    private CompletableFuture<Boolean> listUndone(Bytes key, ObjectVersion version) {
+        return index.commit(DoubtfulObject.about(key, DoubtfulObject.Reason.DELETION_UNDONE, version.id())
+                .addTo(new RowCompareAndSet(key)));
+    }
+
+    /**
+     * Lists a version that the index lacks, unless its data is gone or in other use. An older copy of the shard may
+     * still have the parts of its upload. These are removed, because an abort would destroy the data.
+     */
+    private CompletableFuture<Boolean> listMissing(Bytes key, RecordedVersion version) {
+        Set<String> holds = version.data().stream().map(BlobRef::hold).collect(Collectors.toSet());
+        RowCompareAndSet change = DoubtfulObject.of(key, DoubtfulObject.Reason.MISSING_IN_INDEX, version)
+                .addTo(new RowCompareAndSet(key));
+        return KeyHoldings.find(index, key, holds)
+                .thenCompose(holders -> holders.values().stream().allMatch(GarbageEntry.PARTS::equals)
+                        ? FoundData.exists(store, version)
+                        : completedFuture(false))
+                .thenCompose(isMissing -> !isMissing
                         ? completedFuture(false)
-                        : isGone(anchor.get())
+                        : eachOfKey(TableSection.PART, key, entry -> {
+                                    if (holds.contains(UploadedPart.CODEC
+                                            .fromBytes(entry.value())
+                                            .blobs()
+                                            .getFirst()
+                                            .hold())) {
+                                        change.remove(new CellAddress(TableSection.PART, entry.column()));
+                                    }
+                                })
+                                .thenCompose(x -> index.commit(change)));
+    }
+
+    /** Lists the noted data of one key that the key does not hold. */
+    private CompletableFuture<Void> listUnheld(List<JournalEntry> notes) {
+        Bytes key = notes.getFirst().key();
+        List<BlobRef> noted = notes.stream()
+                .map(note -> requireNonNull(BlobScan.dataOf(note)))
+                .toList();
+        if (PackSlot.isPack(noted.getFirst().id())) {
+            return index.commit(PackTask.changed(noted.getFirst().address()).insertion())
+                    .thenAccept(x -> {});
+        }
+        return KeyHoldings.find(index, key, noted.stream().map(BlobRef::hold).collect(Collectors.toSet()))
+                .thenCompose(holders -> AsyncLoop.map(
+                        noted.stream()
+                                .filter(data -> !holders.containsKey(data.hold()))
+                                .toList(),
+                        this::read))
+                .thenCompose(all -> {
+                    List<FoundData> found = all.stream()
+                            .flatMap(Optional::stream)
+                            .sorted(FoundData.ORDER)
+                            .toList();
+                    // Copies may share the parts of a version whose list is lost.
+                    boolean hasLostGroup = found.stream()
+                            .anyMatch(data -> data.recorded() == null
+                                    && data.backtrace().attributes().containsKey(SharedData.SHARED));
+                    return AsyncLoop.each(
+                            found,
+                            data -> data.recorded() == null && hasLostGroup
+                                    ? CompletableFuture.allOf()
+                                    : listIfAbandoned(key, data));
+                });
+    }
+
+    private CompletableFuture<Optional<FoundData>> read(BlobRef data) {
+        return FoundData.read(store, data)
+                .exceptionallyCompose(error -> BlobScan.skipIfUnreadable(data.address(), error, progress));
+    }
+
+    /** Leaves the data of running uploads, moves and transfers alone. */
+    private CompletableFuture<?> listIfAbandoned(Bytes key, FoundData found) {
+        RecordedVersion recorded = found.recorded();
+        PackState pack = found.pack();
+        BlobRef data = found.data();
+        boolean isYoung = recorded == null
+                || recorded.version()
+                        .modified()
+                        .plus(COMMIT_TIME)
+                        .isAfter(ids.clock().now());
+        if (pack != null) {
+            return pack.isComplete() && !pack.mayBeDead(PackSlot.numberOf(data.address()))
+                    ? list(key, data)
+                    : CompletableFuture.allOf();
+        }
+        List<GarbageEntry> entries = new ArrayList<>();
+        return (data.share() != null
+                        ? completedFuture(isYoung)
+                        : storage.reservations().isReserved(data.id()).thenApply(isReserved -> isReserved && isYoung))
+                .thenCompose(mayRun -> mayRun
+                        ? completedFuture(true)
+                        : eachOfKey(
+                                        TableSection.GARBAGE,
+                                        key,
+                                        entry -> entries.add(GarbageEntry.CODEC.fromBytes(entry.value())))
+                                .thenApply(x -> recorded == null
+                                        && entries.stream()
+                                                .flatMap(entry -> entry.blobs().stream())
+                                                .anyMatch(blob -> blob.hold().equals(data.hold()))))
+                .thenCompose(mayRun -> mayRun
+                        ? completedFuture(false)
+                        : storage.garbageCollector()
+                                .abandoned()
+                                .fence(bucket.id(), key, data)
+                                .thenCompose(x -> list(key, data)));
+    }
+
+    /** Reads the data after the key, because garbage collection removes it before its entry. */
+    private CompletableFuture<Boolean> list(Bytes key, BlobRef data) {
+        return KeyHoldings.find(index, key, Set.of(data.hold()))
+                .thenCompose(holders -> holders.isEmpty() ? read(data) : completedFuture(Optional.<FoundData>empty()))
+                .thenCompose(now -> now.filter(found -> !found.backtrace().isDeleted())
+                        .map(found -> index.commit(found.doubt(key, DoubtfulObject.Reason.MISSING_IN_INDEX)
+                                .addTo(new RowCompareAndSet(key))))
+                        .orElseGet(() -> completedFuture(false)));
+    }
+
+    /** Lists a version whose data is gone. Only data that the index has given up is removed, so it was deleted. */
+    private CompletableFuture<Boolean> listIfCollected(Table.Entry entry) {
+        ObjectVersion listed = ObjectVersion.CODEC.fromBytes(entry.value());
+        List<VersionName> name = List.of(new VersionName(entry.row(), listed.name()));
+        return (listed.content().place() == ObjectVersion.DataLayout.PARTS
+                        ? VersionState.read(index, name)
+                                .thenApply(states ->
+                                        Optional.ofNullable(states.getFirst().recorded()))
+                        : completedFuture(Optional.of(new RecordedVersion(listed, Bytes.EMPTY))))
+                .thenCompose(version -> version.isEmpty()
+                        ? completedFuture(false)
+                        : FoundData.exists(store, version.get())
                                 // A client may have deleted the version since its page was read.
-                                .thenCompose(isGone -> isGone
-                                        ? backtraces.isIndexed(index, key, version, anchor.get())
-                                        : completedFuture(false))
-                                .thenCompose(isIndexed -> isIndexed
-                                        ? listUndone(key, anchor.get(), ObjectVersion.CODEC.fromBytes(version.stored()))
-                                        : completedFuture(false)));
-    }
-
-    private CompletableFuture<Boolean> isGone(BlobAddress anchor) {
-        return PackSlot.isSlot(anchor)
-                ? new PackStore(store).state(PackSlot.packOf(anchor)).thenApply(Optional::isEmpty)
-                : store.blobs(anchor.place())
-                        .read(anchor.id(), 0, 0, 1)
-                        .thenApply(first -> {
-                            PooledBuffer.release(first);
-                            return false;
-                        })
-                        .exceptionallyCompose(FutureFailures.orElse(StoreException.TableOrBlobNotFound.class, true));
-    }
-
-    private CompletableFuture<Boolean> listUndone(Bytes key, BlobAddress anchor, ObjectVersion version) {
-        DoubtfulObject doubt = new DoubtfulObject(key, anchor.id(), Reason.DELETION_UNDONE, version.id(), List.of());
-        return list(doubt, new RowCompareAndSet(key).expect(doubt.cell(), null));
+                                .thenCompose(exists -> exists
+                                        ? completedFuture(false)
+                                        : VersionState.read(index, name)
+                                                .thenApply(now -> version.get()
+                                                        .equals(now.getFirst().recorded())))
+                                .thenCompose(isUndone ->
+                                        isUndone ? listUndone(entry.row(), listed) : completedFuture(false)));
     }
 
     /** Gives a key that has only noncurrent versions a delete marker, without which clients cannot reach them. */
     private CompletableFuture<Boolean> replaceLostNewest(Bytes key) {
-        return has(key, BucketIndexEntry.CELL).thenCompose(hasNewest -> {
-            if (hasNewest) {
+        return index.read(key, List.of(BucketIndexEntry.CELL)).thenCompose(newest -> {
+            if (!newest.isEmpty()) {
                 return completedFuture(false);
             }
             RowCompareAndSet change = new RowCompareAndSet(key).expect(BucketIndexEntry.CELL, null);
@@ -156,158 +318,15 @@ final class LostEntrySearch {
                                 .getFirst()
                                 .succeedingDeleteMarker(ids.clock().now());
                         ObjectVersion last = firstAndNull.getLast();
-                        BucketIndexEntry entry = new BucketIndexEntry(marker, last.isNull() ? last.order() : "");
-                        return list(
-                                DoubtfulObject.ofNewest(key, ""), change.put(BucketIndexEntry.CELL, entry.toBytes()));
+                        change.put(
+                                BucketIndexEntry.CELL,
+                                new BucketIndexEntry(marker, last.isNull() ? last.order() : "").toBytes());
+                        DoubtfulObject.about(key, DoubtfulObject.Reason.NEWEST_VERSION_LOST, "")
+                                .addTo(change);
+                        return storage.steps(bucket.id())
+                                .commit(VersionChange.insertion(null, marker, change), index::commit);
                     });
         });
-    }
-
-    private CompletableFuture<Void> scan(String place) {
-        return AsyncLoop.follow(
-                Bytes.EMPTY,
-                cursor -> backtraces
-                        .driver()
-                        .listBlobs(place, BlobOwner.idPrefix(bucket.id()), cursor)
-                        .thenCompose(page -> AsyncLoop.each(
-                                        page.ids(),
-                                        PARALLEL,
-                                        id -> PackSlot.isPack(id)
-                                                ? new PackComparison(store, ids, backtraces, bucket, progress)
-                                                        .run(new BlobAddress(place, id))
-                                                : compare(new BlobAddress(place, id)))
-                                .thenApply(x -> {
-                                    progress.advance("data objects scanned", page.examined());
-                                    return Optional.ofNullable(page.next());
-                                })));
-    }
-
-    private CompletableFuture<Boolean> compare(BlobAddress blob) {
-        return backtraces
-                .read(blob)
-                .thenCompose(backtrace -> {
-                    BlobOwner owner = backtrace.owner();
-                    return owner != null && owner.bucketId().equals(bucket.id())
-                            ? RecordedVersion.read(backtraces, backtrace)
-                            : completedFuture(Optional.<RecordedVersion>empty());
-                })
-                .exceptionallyCompose(error -> BlobScan.skipIfUnreadable(blob, error, progress))
-                .thenCompose(found -> found.isEmpty() ? completedFuture(false) : compare(blob, found.get()));
-    }
-
-    /**
-     * Compares a record with the index. A provisional one may belong to a running upload, so the upload's garbage entry
-     * is read first: without it, no commit can follow. The upload may also have committed another version.
-     */
-    private CompletableFuture<Boolean> compare(BlobAddress blob, RecordedVersion recorded) {
-        Bytes key = Objects.requireNonNull(recorded.anchor().owner()).key();
-        if (!recorded.anchor().isProvisional()) {
-            return compare(blob, recorded, new RowCompareAndSet(key));
-        }
-        CellAddress cell = GarbageEntry.cell(blob.id());
-        return index.read(key, List.of(cell)).thenCompose(cells -> {
-            Bytes upload = cells.get(cell);
-            if (upload != null && GarbageEntry.CODEC.fromBytes(upload).due().equals(Instant.EPOCH)) {
-                return completedFuture(false); // The upload has failed, and its data is being removed.
-            }
-            if (upload != null
-                    && recorded.version()
-                            .modified()
-                            .plus(COMMIT_TIME)
-                            .isAfter(ids.clock().now())) {
-                progress.say("skipping the blob " + blob.id() + ", whose upload is less than a minute old");
-                return completedFuture(false);
-            }
-            return backtraces
-                    .read(blob)
-                    .thenCompose(now -> recorded.record().equals(now.version())
-                            ? compare(blob, recorded, new RowCompareAndSet(key).expect(cell, upload))
-                            : completedFuture(false));
-        });
-    }
-
-    /**
-     * Looks for a blob among the doubtful objects, the versions and the garbage. A blob moves only in this direction,
-     * so a concurrent change cannot hide it.
-     *
-     * @param change the preconditions for listing the version as missing
-     */
-    private CompletableFuture<Boolean> compare(BlobAddress blob, RecordedVersion recorded, RowCompareAndSet change) {
-        Bytes key = change.row();
-        return has(key, DoubtfulObject.cell(blob.id()))
-                .thenCompose(isListed -> isListed
-                        ? completedFuture(false)
-                        : backtraces
-                                .isIndexed(
-                                        index,
-                                        key,
-                                        backtraces
-                                                .format()
-                                                .version(recorded.record().version()),
-                                        blob)
-                                .thenCompose(isIndexed -> {
-                                    if (isIndexed != recorded.anchor().isDeleted()) {
-                                        return completedFuture(false);
-                                    }
-                                    return isIndexed
-                                            ? listUndone(key, blob, recorded.version())
-                                            : listUnlessGarbage(change, blob, recorded);
-                                }));
-    }
-
-    /**
-     * Lists a version that the index lacks, unless it was deleted. An older copy of the shard may still have the
-     * entries of the version's upload. These are removed, because garbage collection or an abort would destroy its
-     * data.
-     */
-    private CompletableFuture<Boolean> listUnlessGarbage(
-            RowCompareAndSet change, BlobAddress blob, RecordedVersion recorded) {
-        BlobOwner owner = Objects.requireNonNull(recorded.anchor().owner());
-        List<BlobRef> blobs = recorded.blobs().isEmpty()
-                ? List.of(new BlobRef(blob.place(), blob.id(), owner.maxLength(), owner.pieceBytes()))
-                : recorded.blobs();
-        Set<String> ids = Set.copyOf(blobs.stream().map(BlobRef::id).toList());
-        Bytes key = change.row();
-        List<GarbageEntry> deletions = new ArrayList<>();
-        return eachOfKey(TableSection.GARBAGE, key, entry -> {
-                    CellAddress cell = new CellAddress(TableSection.GARBAGE, entry.column());
-                    GarbageEntry garbage = GarbageEntry.CODEC.fromBytes(entry.value());
-                    if (garbage.blobs().stream().map(BlobRef::id).anyMatch(ids::contains)) {
-                        change.remove(cell);
-                        if (!garbage.isOfUpload(cell)) {
-                            deletions.add(garbage);
-                        }
-                    }
-                })
-                .thenCompose(x -> eachOfKey(TableSection.PART, key, entry -> {
-                    if (ids.contains(
-                            UploadedPart.CODEC.fromBytes(entry.value()).blob().id())) {
-                        change.remove(new CellAddress(TableSection.PART, entry.column()));
-                    }
-                }))
-                // The mark is for later rebuilds. It fails if garbage collection has removed the blob and its entry.
-                .thenCompose(x -> deletions.isEmpty() ? backtraces.markDoubtful(blob) : completedFuture(false))
-                .thenCompose(isLost -> isLost
-                        ? list(
-                                new DoubtfulObject(
-                                        key,
-                                        blob.id(),
-                                        Reason.MISSING_IN_INDEX,
-                                        recorded.version().id(),
-                                        blobs),
-                                change)
-                        : completedFuture(false))
-                .thenCompose(isListed -> isListed
-                        ? UploadClaim.release(index, blob.id(), new RowCompareAndSet(key))
-                        : completedFuture(false));
-    }
-
-    private CompletableFuture<Boolean> list(DoubtfulObject doubt, RowCompareAndSet change) {
-        return index.commit(change.put(doubt.cell(), doubt.toBytes()));
-    }
-
-    private CompletableFuture<Boolean> has(Bytes key, CellAddress cell) {
-        return index.read(key, List.of(cell)).thenApply(cells -> !cells.isEmpty());
     }
 
     private CompletableFuture<Void> eachOfKey(TableSection section, Bytes key, Consumer<Table.Entry> visitor) {

@@ -21,6 +21,7 @@ import io.spirula.rgw.storage.MultipartUpload;
 import io.spirula.rgw.storage.MultipartUploads;
 import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.ObjectVersion;
+import io.spirula.rgw.storage.VersionName;
 import io.spirula.rgw.storage.WrappedDataKey;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.ScanPosition;
@@ -36,6 +37,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One step of a scan for everything in a zone that the keys of one purpose wrap. It reads no data of objects. */
@@ -211,23 +213,24 @@ public final class KeyUseScan {
                 .thenCompose(page -> AsyncLoop.each(page.entries(), PARALLEL, entry -> {
                             ObjectVersion version = ObjectVersion.CODEC.fromBytes(entry.value());
                             return visit(
-                                            bucket,
-                                            version.attributes(),
-                                            () -> objects.rewrap(entry.row(), version.id(), keys))
-                                    .thenCompose(x -> refreshBacktrace(bucket, entry, version));
+                                    bucket,
+                                    version.attributes(),
+                                    () -> objects.rewrap(entry.row(), version.id(), keys));
                         })
+                        .thenCompose(x -> journal(bucket, page.entries()))
                         .thenCompose(x -> page.next() == null ? findDoubtful(bucket) : CompletableFuture.allOf())
                         .thenApply(x -> Optional.ofNullable(page.next())));
     }
 
-    /** A rewrap that was killed after its commit has left the old wrapped key in the version's backtrace. */
-    private CompletableFuture<Boolean> refreshBacktrace(Bucket bucket, Table.Entry entry, ObjectVersion version) {
-        return storage.backtraces()
-                .filter(x -> from.mode == Mode.BEFORE_ERASURE
-                        && WrappedDataKey.in(version.attributes()).isPresent())
-                .map(store -> store.refresh(
-                        storage.index(bucket), entry.row(), store.format().version(entry.value()), false))
-                .orElseGet(() -> completedFuture(false));
+    /** Until a rewrap is journaled, a rebuild would restore the old wrapped key, or take it from an old backtrace. */
+    private CompletableFuture<Void> journal(Bucket bucket, List<Table.Entry> versions) {
+        List<VersionName> encrypted = versions.stream()
+                .flatMap(entry -> Stream.of(ObjectVersion.CODEC.fromBytes(entry.value()))
+                        .filter(version -> from.mode == Mode.BEFORE_ERASURE
+                                && WrappedDataKey.in(version.attributes()).isPresent())
+                        .map(version -> new VersionName(entry.row(), version.name())))
+                .toList();
+        return storage.journalNow(bucket.id(), encrypted);
     }
 
     private CompletableFuture<Void> findDoubtful(Bucket bucket) {

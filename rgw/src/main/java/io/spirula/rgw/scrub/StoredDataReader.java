@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.encoding.ScatteredBytes;
-import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.storage.BlobRef;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketIndexEntry;
@@ -15,7 +14,6 @@ import io.spirula.rgw.storage.UploadedPart;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.BackgroundTasks;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -53,8 +51,6 @@ public record StoredDataReader(ObjectStorage storage, Bucket bucket) {
         private static final Outcome GONE = new Outcome(false, 0, false, "");
     }
 
-    private record Read(BlobRef blob, long piece, int offset, int length) {}
-
     /** Reads a range. Fails only if the version's entry in the bucket index cannot be read. */
     public CompletableFuture<Outcome> read(Range range) {
         // Data that is moved to another storage class, or replaced, may vanish during the first attempt.
@@ -75,13 +71,7 @@ public record StoredDataReader(ObjectStorage storage, Bucket bucket) {
             case NONE -> read(range, List.of());
             case BLOB ->
                 read(range, List.of(Objects.requireNonNull(version.content().blob())));
-            case PARTS ->
-                body(range)
-                        .thenCompose(parts -> read(
-                                range,
-                                UploadedPart.all(parts).stream()
-                                        .map(UploadedPart::blob)
-                                        .toList()));
+            case PARTS -> body(range).thenCompose(parts -> read(range, UploadedPart.blobsOf(UploadedPart.all(parts))));
             case INLINE, PACKED ->
                 storage.objects(bucket).smallBody(range.key, version).thenApply(data -> {
                     CRC32C crc = new CRC32C();
@@ -104,35 +94,13 @@ public record StoredDataReader(ObjectStorage storage, Bucket bucket) {
     }
 
     private CompletableFuture<Outcome> read(Range range, List<BlobRef> blobs) {
-        List<Read> reads = new ArrayList<>();
-        long start = 0;
-        for (BlobRef blob : blobs) {
-            long end = Math.min(blob.length(), range.offset + RANGE_BYTES - start);
-            for (long at = Math.max(0, range.offset - start); at < end; at += reads.getLast().length) {
-                int offset = (int) (at % blob.pieceBytes());
-                reads.add(new Read(
-                        blob, at / blob.pieceBytes(), offset, (int) Math.min(end - at, blob.pieceBytes() - offset)));
-            }
-            start += blob.length();
-        }
-        boolean more = start > range.offset + RANGE_BYTES;
-        CRC32C crc = new CRC32C();
-        return AsyncLoop.each(reads, read -> add(read, crc))
-                .thenApply(x -> new Outcome(true, crc.getValue(), more, ""));
-    }
-
-    private CompletableFuture<Void> add(Read read, CRC32C crc) {
-        return storage.store()
-                .blobs(read.blob.place())
-                .read(read.blob.id(), read.piece, read.offset, read.length)
-                .thenAccept(data -> {
+        return BlobRef.read(storage.store(), BlobRef.slice(blobs, range.offset, RANGE_BYTES))
+                .thenApply(data -> {
+                    CRC32C crc = new CRC32C();
                     PooledBuffer.retain(data);
                     ScatteredBytes.visit(data, (view, from, length) -> crc.update(view.slice(from, length)));
                     PooledBuffer.release(data);
-                    if (data.size() != read.length) {
-                        throw new StoreException(
-                                "piece " + read.piece + " of blob " + read.blob.id() + " is too short");
-                    }
+                    return new Outcome(true, crc.getValue(), BlobRef.lengthOf(blobs) > range.offset + RANGE_BYTES, "");
                 });
     }
 }

@@ -1,29 +1,37 @@
 package io.spirula.rgw.storage;
 
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
+import io.spirula.rgw.backtrace.BlobAddress;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.storage.ObjectVersion.DataLayout;
-import io.spirula.rgw.storage.ObjectVersion.DataLocation;
+import io.spirula.rgw.message.VersionReplacedException;
+import io.spirula.rgw.store.AttributeChange;
+import io.spirula.rgw.store.BlobTable;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
  * One move of blobs to another placement target. Copies the stored data without decrypting it, and then switches to the
- * copies in one bucket index update, which also makes the originals garbage. Until then, the copies have garbage
- * collection entries, so that a failed move leaks nothing.
+ * copies in one bucket index update, which also releases the originals. Until then, the copies have garbage collection
+ * entries, so that a failed move leaks nothing. Data that versions share is copied only for the first of them.
  *
  * <p>A move fails with an {@link S3Exception} or a {@link VersionReplacedException} if its subject has changed.
  */
@@ -37,8 +45,9 @@ public final class BlobMover {
     private final BucketIndex index;
     private final String bucketId;
     private final Bytes key;
-    private final List<GarbageEntry.PreUploadGcEntry> intents = new ArrayList<>();
+    private final List<GarbageEntry> intents = new ArrayList<>();
 
+    /** @param index a view whose changes neither clients nor other zones learn of */
     BlobMover(ObjectDataContext store, BucketIndex index, String bucketId, Bytes key) {
         this.store = store;
         this.index = index;
@@ -46,112 +55,189 @@ public final class BlobMover {
         this.key = key;
     }
 
-    /** Gives a version another storage class. A version without blobs of its own keeps its data where it is. */
-    CompletableFuture<ObjectVersion> transition(ObjectVersion version, String storageClass) {
-        return moveVersion(
-                index, version, storageClass, current -> current.order().equals(version.order()));
+    /** Gives a version another storage class. A version without blobs keeps its data where it is. */
+    CompletableFuture<ObjectVersion> transition(BucketIndex view, ObjectVersion version, String storageClass) {
+        return new VersionMove(
+                        view, version, storageClass, current -> current.order().equals(version.order()))
+                .run();
     }
 
     /** Moves a version to the pool that its storage class has now. Neither clients nor other zones learn of that. */
     public CompletableFuture<ObjectVersion> relocate(ObjectVersion version) {
         // A copy onto itself may pass the blobs on to a newer version meanwhile.
-        return moveVersion(
-                index.unobserved(),
-                version,
-                version.storageClass(),
-                current -> current.content().place() == version.content().place()
-                        && current.etag().equals(version.etag()));
+        return new VersionMove(
+                        index,
+                        version,
+                        version.storageClass(),
+                        current ->
+                                current.content().place() == version.content().place()
+                                        && current.etag().equals(version.etag()))
+                .run();
     }
 
-    private CompletableFuture<ObjectVersion> moveVersion(
-            BucketIndex view, ObjectVersion version, String storageClass, Predicate<ObjectVersion> isSame) {
-        CompletableFuture<Bytes> body = version.content().place() == DataLayout.PARTS
-                ? index.body(key, version)
-                : CompletableFuture.completedFuture(Bytes.EMPTY);
-        return body.thenCompose(listed -> {
-            List<UploadedPart> parts = listed.isEmpty() ? List.of() : UploadedPart.all(listed);
-            BlobRef single = version.content().blob();
-            List<BlobRef> blobs = single != null
-                    ? List.of(single)
-                    : parts.stream().map(UploadedPart::blob).toList();
+    private final class VersionMove {
+        private final BucketIndex view;
+        private final ObjectVersion version;
+        private final String storageClass;
+        private final Predicate<ObjectVersion> isSame;
+
+        VersionMove(BucketIndex view, ObjectVersion version, String storageClass, Predicate<ObjectVersion> isSame) {
+            this.view = view;
+            this.version = version;
+            this.storageClass = storageClass;
+            this.isSame = isSame;
+        }
+
+        /** This gateway moves the holders of one anchor one after the other. */
+        CompletableFuture<ObjectVersion> run() {
+            return index.recorded(key, version)
+                    .thenCompose(old -> SharedData.anchorsOf(old.blobs()).stream()
+                            .findFirst()
+                            .map(anchor -> index.queues()
+                                    .ofTable(BlobTable.NAME)
+                                    .add(Bytes.of(anchor.id()), () -> run(old, anchor)))
+                            .orElseGet(() -> commit(old, List.of(), change -> {})));
+        }
+
+        private CompletableFuture<ObjectVersion> run(RecordedVersion old, BlobAddress anchor) {
+            return store.driver()
+                    .attributes()
+                    .attributes(anchor.place(), anchor.id())
+                    .thenCompose(attributes -> {
+                        Bytes forwarding = attributes.get(MoveForwarding.ATTRIBUTE);
+                        List<BlobRef> moved = forwarding == null
+                                ? List.of()
+                                : MoveForwarding.CODEC.fromBytes(forwarding).follow(old.blobs());
+                        SharedCopy shared = new SharedCopy(
+                                store,
+                                index.names(),
+                                moved.size() > 1 && version.content().blob() != null ? List.of() : moved);
+                        Supplier<CompletableFuture<ObjectVersion>> copy = () ->
+                                copy(old, attributes.containsKey(SharedData.SHARED) ? List.of(anchor) : List.of());
+                        return shared.isWorthwhile(store.placement().place(storageClass))
+                                .thenCompose(shares -> !shares
+                                        ? copy.get()
+                                        : shared.commit(
+                                                        bucketId,
+                                                        key,
+                                                        null,
+                                                        data -> commit(old, shared.blobs(), data::adopt))
+                                                .exceptionallyCompose(
+                                                        FutureFailures.on(VersionReplacedException.class, copy)));
+                    });
+        }
+
+        private CompletableFuture<ObjectVersion> copy(RecordedVersion old, List<BlobAddress> sharedAnchors) {
+            List<List<BlobRef>> sources = old.parts().isEmpty()
+                    ? List.of(old.blobs())
+                    : old.parts().stream()
+                            .map(UploadedPart::blobs)
+                            .filter(blobs -> BlobRef.lengthOf(blobs) > 0)
+                            .toList();
             return move(
-                    blobs,
+                    sources,
                     storageClass,
                     true,
-                    copies -> view.update(key, version.id(), (current, change) -> {
+                    copies -> commit(old, copies, BlobMover.this::adopt).thenCompose(moved -> {
+                        var forwarding = AttributeChange.setting(
+                                MoveForwarding.ATTRIBUTE,
+                                MoveForwarding.CODEC.toBytes(new MoveForwarding(old.blobs(), copies)));
+                        return store.background()
+                                .run(
+                                        "record the move of shared data",
+                                        () -> AsyncLoop.each(
+                                                sharedAnchors,
+                                                anchor -> store.driver()
+                                                        .attributes()
+                                                        .changeAttributes(anchor.place(), anchor.id(), forwarding)))
+                                .thenApply(x -> moved);
+                    }));
+        }
+
+        private CompletableFuture<ObjectVersion> commit(
+                RecordedVersion old, List<BlobRef> copies, Consumer<RowCompareAndSet> adopt) {
+            return view.update(
+                    key,
+                    version.id(),
+                    (current, change) -> {
                         // Other moves may have left the version in the same class, but with other blobs.
                         S3Error.PRECONDITION_FAILED.throwUnless(isSame.test(current)
                                 && current.storageClass().equals(version.storageClass())
-                                && Objects.equals(single, current.content().blob()));
-                        exchange(blobs, change);
-                        if (parts.isEmpty()) {
-                            return current.moved(
-                                    storageClass,
-                                    single == null ? current.content() : DataLocation.of(copies.getFirst()));
+                                && Objects.equals(
+                                        version.content().blob(),
+                                        current.content().blob()));
+                        if (copies.isEmpty()) {
+                            return current.moved(storageClass, current.content());
                         }
-                        change.replace(
-                                BucketIndexEntry.body(version),
-                                listed,
-                                UploadedPart.toBytes(UploadedPart.moved(parts, copies)));
-                        return current.moved(storageClass, current.content())
+                        adopt.accept(change);
+                        RecordedVersion next = new RecordedVersion(current, old.body()).moved(storageClass, copies);
+                        if (old.body().isEmpty()) {
+                            return next.version();
+                        }
+                        change.replace(BucketIndexEntry.body(version), old.body(), next.body());
+                        return next.version()
                                 .withAttribute(
                                         ObjectAttributeNames.MOVED_TO,
-                                        copies.getFirst().id());
-                    }));
-        });
+                                        copies.getFirst().hold());
+                    },
+                    old.blobs());
+        }
     }
 
     /** Moves a part of an unfinished upload, which is stored in {@code cell}, to the pool of a storage class. */
     public CompletableFuture<Void> relocatePart(CellAddress cell, Bytes stored, String storageClass) {
         UploadedPart part = UploadedPart.CODEC.fromBytes(stored);
-        List<BlobRef> blobs = List.of(part.blob());
         return move(
-                blobs,
+                List.of(part.blobs()),
                 storageClass,
                 true,
                 copies -> commit(
-                        blobs,
+                        part.blobs(),
+                        GarbageEntry.PARTS,
                         new RowCompareAndSet(key)
-                                .replace(cell, stored, UploadedPart.CODEC.toBytes(part.moved(copies.getFirst())))));
+                                .replace(cell, stored, UploadedPart.CODEC.toBytes(part.moved(copies)))));
     }
 
     /**
-     * Moves the existing pieces of blobs whose lengths are only upper bounds.
+     * Moves the existing pieces of blobs whose lengths may be only upper bounds.
      *
      * @param link gets the copies, and returns the change that makes the index refer to them instead of the originals
      */
     public CompletableFuture<Void> relocateRemains(
-            List<BlobRef> blobs,
-            String storageClass,
-            Function<List<BlobRef>, CompletableFuture<RowCompareAndSet>> link) {
+            List<BlobRef> blobs, String storageClass, Function<List<BlobRef>, RowCompareAndSet> link) {
         return move(
-                blobs, storageClass, false, copies -> link.apply(copies).thenCompose(change -> commit(blobs, change)));
+                blobs.stream().map(List::of).toList(),
+                storageClass,
+                false,
+                copies -> commit(blobs, GarbageEntry.REPAIR, link.apply(copies)));
     }
 
-    private CompletableFuture<Void> commit(List<BlobRef> originals, RowCompareAndSet change) {
-        exchange(originals, change);
+    private CompletableFuture<Void> commit(List<BlobRef> originals, String source, RowCompareAndSet change) {
+        adopt(change);
+        index.discard(originals, source, change);
         return index.commit(change).thenAccept(S3Error.PRECONDITION_FAILED::throwUnless);
     }
 
-    private void exchange(List<BlobRef> originals, RowCompareAndSet change) {
-        intents.forEach(intent -> intent.adopt(change));
-        index.discard(originals, change);
+    /** Removes the entries of the copies with a change, which thus fails if they have been collected. */
+    private void adopt(RowCompareAndSet change) {
+        intents.forEach(intent -> change.remove(intent.cell(), GarbageEntry.CODEC.toBytes(intent)));
     }
 
+    /** Copies each of some lists of ranges to one new blob. */
     private <T> CompletableFuture<T> move(
-            List<BlobRef> blobs,
+            List<List<BlobRef>> sources,
             String storageClass,
             boolean areComplete,
             Function<List<BlobRef>, CompletableFuture<T>> commit) {
         String place = store.placement().place(storageClass);
-        List<BlobRef> copies = blobs.stream()
-                .map(from -> new BlobRef(place, index.names().blob(bucketId), from.length(), from.pieceBytes()))
+        List<BlobRef> copies = sources.stream()
+                .map(from -> BlobRef.joined(place, index.names().blob(bucketId), from))
                 .toList();
-        int width = blobs.stream().mapToLong(BlobRef::length).sum() < HUGE_BYTES ? 1 : PARALLEL_PARTS;
+        int width = BlobRef.lengthOf(copies) < HUGE_BYTES ? 1 : PARALLEL_PARTS;
         return AsyncLoop.inBatches(
-                        IntStream.range(0, blobs.size()).iterator(),
+                        IntStream.range(0, copies.size()).iterator(),
                         width,
-                        i -> copy(blobs.get(i), copies.get(i), areComplete))
+                        i -> copy(sources.get(i), copies.get(i), areComplete))
                 .thenCompose(x -> commit.apply(copies))
                 .exceptionallyCompose(this::withdraw);
     }
@@ -159,7 +245,7 @@ public final class BlobMover {
     /** Makes the copies due for collection, unless a write whose outcome is unknown may still add to them. */
     private <T> CompletableFuture<T> withdraw(Throwable error) {
         Throwable cause = Futures.cause(error);
-        List<GarbageEntry.PreUploadGcEntry> settled = cause instanceof S3Exception
+        List<GarbageEntry> settled = cause instanceof S3Exception
                         || cause instanceof StoreException.Full
                         || cause instanceof StoreException.Damaged
                 ? intents
@@ -170,34 +256,40 @@ public final class BlobMover {
                         () -> AsyncLoop.each(
                                 settled,
                                 intent -> index.table()
-                                        .commit(intent.withdraw(key).evenIfSealed())))
+                                        .commit(new GarbageEntry(Instant.EPOCH, intent.blobs(), GarbageEntry.REPAIR)
+                                                .addTo(new RowCompareAndSet(key)
+                                                        .expect(intent.cell(), GarbageEntry.CODEC.toBytes(intent))
+                                                        .evenIfSealed()))))
                 .thenCompose(x -> CompletableFuture.failedFuture(cause));
     }
 
-    private CompletableFuture<Void> copy(BlobRef from, BlobRef to, boolean isComplete) {
-        GarbageEntry.PreUploadGcEntry intent =
-                GarbageEntry.PreUploadGcEntry.of(to, index.names().steadyNow());
+    private CompletableFuture<Void> copy(List<BlobRef> from, BlobRef to, boolean isComplete) {
+        GarbageEntry intent =
+                new GarbageEntry(index.names().steadyNow().plus(GarbageEntry.LONGEST_UPLOAD), List.of(to), "");
         intents.add(intent);
-        Iterable<Long> pieces = () -> LongStream.range(0, from.pieces()).iterator();
+        Iterable<Long> pieces = () -> LongStream.range(0, to.pieces()).iterator();
         return index.table()
-                .commit(intent.announce(key))
-                .thenCompose(x -> AsyncLoop.each(pieces, piece -> copyPiece(from, piece, to, isComplete)));
+                .commit(intent.addTo(new RowCompareAndSet(key)))
+                .thenCompose(x -> AsyncLoop.each(
+                        pieces,
+                        piece -> read(BlobRef.slice(from, piece * to.pieceBytes(), to.pieceBytes()), isComplete)
+                                .thenCompose(data -> data.isEmpty()
+                                        ? CompletableFuture.allOf()
+                                        : to.owner(bucketId, key)
+                                                .write(store.driver(), to.address(), piece, data, Map.of()))));
     }
 
-    private CompletableFuture<Void> copyPiece(BlobRef from, long piece, BlobRef to, boolean isComplete) {
-        long offset = piece * from.pieceBytes();
-        int length = (int) Math.min(from.pieceBytes(), from.length() - offset);
-        return store.blobs(from.place())
-                .read(from.id(), piece, 0, length)
-                .exceptionallyCompose(FutureFailures.orElse(StoreException.TableOrBlobNotFound.class, Bytes.EMPTY))
-                .thenCompose(data -> {
-                    if (isComplete && data.size() != length) {
-                        throw new StoreException.Damaged(
-                                "blob " + from.id() + " ends before byte " + (offset + length));
-                    }
-                    return data.isEmpty()
-                            ? CompletableFuture.allOf()
-                            : to.owner(bucketId, key).write(store.blobs(to.place()), to.id(), piece, data);
-                });
+    private CompletableFuture<Bytes> read(List<BlobRef> ranges, boolean isComplete) {
+        BlobRef first = ranges.getFirst();
+        return isComplete || first.share() != null
+                ? BlobRef.read(store.driver(), ranges)
+                        .exceptionallyCompose(FutureFailures.on(
+                                StoreException.TableOrBlobNotFound.class,
+                                () -> failedFuture(new StoreException.Damaged("blob " + first.id()
+                                        + " ends before byte " + (first.offset() + first.length())))))
+                : store.blobs(first.place())
+                        .read(first.id(), first.firstPiece(), 0, (int) first.length())
+                        .exceptionallyCompose(
+                                FutureFailures.orElse(StoreException.TableOrBlobNotFound.class, Bytes.EMPTY));
     }
 }

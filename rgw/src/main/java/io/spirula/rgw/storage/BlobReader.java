@@ -7,7 +7,6 @@ import io.spirula.common.stream.AbstractByteSource;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.StoreException;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +24,7 @@ final class BlobReader extends AbstractByteSource {
     private static final int STEP_BYTES = 1 << 20;
 
     private final ObjectDataContext store;
-    private final List<BlobRef> blobs = new ArrayList<>();
+    private final List<BlobRef> blobs;
     private int blob;
     private long offset;
     private long left;
@@ -40,15 +39,7 @@ final class BlobReader extends AbstractByteSource {
      */
     BlobReader(ObjectDataContext store, List<BlobRef> all, long from, long length) {
         this.store = store;
-        long skip = from;
-        for (BlobRef ref : all) {
-            if (skip >= ref.length() && blobs.isEmpty()) {
-                skip -= ref.length();
-            } else if (ref.length() > 0) {
-                blobs.add(ref);
-            }
-        }
-        this.offset = skip;
+        blobs = BlobRef.slice(all, from, length);
         this.left = length;
     }
 
@@ -95,10 +86,11 @@ final class BlobReader extends AbstractByteSource {
 
     private CompletableFuture<Bytes> read(int maxBytes) {
         BlobRef ref = blobs.get(blob);
-        long at = offset;
+        long at = ref.offset() + offset;
         int inPiece = (int) (at % ref.pieceBytes());
         BlobStore place = store.blobs(ref.place());
-        int length = (int) Math.min(Math.min(left, maxBytes), Math.min(ref.pieceBytes() - inPiece, ref.length() - at));
+        int length =
+                (int) Math.min(Math.min(left, maxBytes), Math.min(ref.pieceBytes() - inPiece, ref.length() - offset));
         left -= length;
         offset += length;
         if (offset == ref.length()) {

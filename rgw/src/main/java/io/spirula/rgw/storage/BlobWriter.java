@@ -1,23 +1,22 @@
 package io.spirula.rgw.storage;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.PooledBuffer;
-import io.spirula.common.env.Futures;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.ByteAccumulator;
 import io.spirula.common.stream.ByteSource;
-import io.spirula.rgw.backtrace.BlobAddress;
-import io.spirula.rgw.backtrace.ProvisionalUpload;
-import io.spirula.rgw.backtrace.UploadClaim;
+import io.spirula.common.stream.FutureFailures;
+import io.spirula.rgw.backtrace.Backtrace;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.RunningChecksum;
 import io.spirula.rgw.crypt.ChunkCipher;
 import io.spirula.rgw.crypt.StreamEncryptor;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.store.AttributeChange;
 import io.spirula.rgw.store.BlobStore;
-import io.spirula.rgw.store.RowCompareAndSet;
-import io.spirula.rgw.store.Table;
 import io.spirula.rgw.stream.BufferRetention;
 import io.spirula.rgw.stream.WorkerPool;
 import java.util.ArrayDeque;
@@ -32,8 +31,9 @@ import org.jspecify.annotations.Nullable;
  * Stores the body of an upload. A short body is returned to the caller, who stores it inline in the bucket index. A
  * longer body is written to a new blob ({@link BlobRef}).
  *
- * <p>A garbage collection entry for the blob is stored first, so that a failed upload leaks no data. The index update
- * that links the blob to its object removes that entry. The update fails if the blob has been collected meanwhile.
+ * <p>The blob's id is {@linkplain BlobReservations reserved}, so that a failed upload leaks no data. Its first piece
+ * precedes the others, because only that one is searched for. Its last piece follows all others, so the version that it
+ * records is complete.
  */
 final class BlobWriter {
     /** The largest object whose data is stored inline in the bucket index. */
@@ -50,34 +50,17 @@ final class BlobWriter {
     private static final String REMOVE = "remove the data of a failed upload";
 
     /**
-     * The result of storing a stream.
+     * A stream that has been received.
      *
      * @param size the number of bytes before the encryption
      * @param md5 the MD5 of these bytes in hexadecimal digits
      * @param inline the data itself, if there is no blob
-     * @param intent the garbage collection entry that covers the blob until an object refers to it
-     * @param deferred the blob, if the caller has yet to {@linkplain #deferDurability make it durable}
      */
     record WriteResult(
-            long size,
-            String md5,
-            Bytes inline,
-            @Nullable BlobRef blob,
-            GarbageEntry.@Nullable PreUploadGcEntry intent,
-            @Nullable DeferredBlob deferred) {
-        /**
-         * Adds the removal of the upload's garbage collection entry to the bucket index update that stores the object,
-         * so that the data is kept.
-         */
-        void adopt(RowCompareAndSet change) {
-            if (intent != null) {
-                intent.adopt(change);
-            }
-        }
-    }
+            long size, String md5, Bytes inline, @Nullable ReceivedBlob blob) {}
 
     private final ObjectDataContext store;
-    private final Table table;
+    private final BlobReservations reservations;
     private final IdGenerator names;
     private final String bucketId;
     private final Bytes key;
@@ -98,18 +81,20 @@ final class BlobWriter {
     /** Whether {@link #plaintext} is in use. Until then, the reactor hashes each chunk. */
     private boolean batchesPlaintext;
 
-    private boolean defers;
     private boolean ended;
     private long size;
     private long storedSize;
     private long pieces;
     private int writing;
+
+    /** Whether the write of a piece has failed, and so may still arrive. */
+    private boolean hasFailedWrite;
     /** The piece writes in flight, oldest first. */
     private final Queue<CompletableFuture<Void>> writes = new ArrayDeque<>();
 
     BlobWriter(
             ObjectDataContext store,
-            Table table,
+            BlobReservations reservations,
             IdGenerator names,
             String bucketId,
             Bytes key,
@@ -118,7 +103,7 @@ final class BlobWriter {
             @Nullable ChunkCipher cipher) {
         this.encrypts = cipher != null;
         this.store = store;
-        this.table = table;
+        this.reservations = reservations;
         this.names = names;
         this.bucketId = bucketId;
         this.key = key;
@@ -147,72 +132,26 @@ final class BlobWriter {
         return chunk.isEmpty() ? digested : previous;
     }
 
-    /** Makes {@link #write} pass on a blob as soon as it has been received. A single piece is not even sent. */
-    void deferDurability() {
-        defers = true;
-    }
-
     /**
      * Reads the stream to its end and stores it.
      *
      * @param expectedLength the stream's length, or -1 if it is not known
      * @param inlineLimit the size in bytes up to which the data is returned instead of being written to a blob
-     * @param use makes the data part of an object. If it fails, the data is removed.
+     * @param use {@linkplain ReceivedBlob#finish finishes} the blob, and commits it. If it fails, the data is removed.
      */
     <T> CompletableFuture<T> write(
             long expectedLength, int inlineLimit, Function<WriteResult, CompletableFuture<T>> use) {
-        return write(expectedLength, inlineLimit)
-                .thenCompose(written -> CompletableFuture.completedFuture(written)
-                        .thenCompose(use)
-                        .exceptionallyCompose(error -> {
-                            Throwable cause = Futures.cause(error);
-                            if (written.deferred != null && !written.deferred.isDurable) {
-                                written.deferred.abandon();
-                                return CompletableFuture.failedFuture(cause);
-                            }
-                            return written.intent == null
-                                    ? CompletableFuture.failedFuture(cause)
-                                    : discard(written.intent, cause);
-                        }));
-    }
-
-    /**
-     * Removes the data of a failed upload, and then fails with {@code error}. Keeps the data if the bucket index refers
-     * to it, because the index update may have succeeded although its reply was lost.
-     */
-    private <T> CompletableFuture<T> discard(GarbageEntry.PreUploadGcEntry intent, Throwable error) {
-        return table.commit(intent.withdraw(key))
-                .exceptionally(failure -> {
-                    store.background().failed(REMOVE, failure);
-                    return false;
-                })
-                .thenCompose(held -> {
-                    if (held) {
-                        return removeAndFail(intent, error);
-                    }
-                    return error instanceof S3Exception refusal && refusal.error() == S3Error.OPERATION_ABORTED
-                            ? discardIfCollected(intent)
-                            : CompletableFuture.failedFuture(error);
-                });
-    }
-
-    /**
-     * Fails an upload whose garbage collection entry has changed. The collector keeps such an entry until it is due. So
-     * if the entry is gone earlier, the upload's own commit has removed it, and the data belongs to an object.
-     */
-    private <T> CompletableFuture<T> discardIfCollected(GarbageEntry.PreUploadGcEntry intent) {
-        return table.read(key, List.of(intent.cell())).thenCompose(cells -> {
-            S3Error.SLOW_DOWN.throwIf(
-                    cells.isEmpty() && !intent.isDue(names.steadyNow()), "The outcome of the upload is not known.");
-            return removeAndFail(
-                    intent, S3Error.SLOW_DOWN.exception("The data was removed as garbage before its upload ended."));
+        return write(expectedLength, inlineLimit).thenCompose(written -> {
+            ReceivedBlob blob = written.blob;
+            CompletableFuture<T> used = FutureFailures.attempt(() -> use.apply(written));
+            return blob == null
+                    ? used
+                    : used.thenApply(result -> {
+                                blob.id.settle().run();
+                                return result;
+                            })
+                            .exceptionallyCompose(error -> blob.abandon(error).thenCompose(x -> failedFuture(error)));
         });
-    }
-
-    private <T> CompletableFuture<T> removeAndFail(GarbageEntry.PreUploadGcEntry intent, Throwable error) {
-        return store.background()
-                .run(REMOVE, () -> remove(intent))
-                .thenCompose(unused -> CompletableFuture.failedFuture(error));
     }
 
     private CompletableFuture<WriteResult> write(long expectedLength, int inlineLimit) {
@@ -222,8 +161,8 @@ final class BlobWriter {
                 .thenCompose(x -> piece.size() <= inlineLimit
                         ? digest(piece.toBytes())
                                 .thenApply(y -> new WriteResult(
-                                        size, md5.value().hex(), piece.toBytes().compact(), null, null, null))
-                        : writeBlob(expectedLength))
+                                        size, md5.value().hex(), piece.toBytes().compact(), null))
+                        : reservations.reserve(bucketId, place).thenCompose(id -> writeBlob(expectedLength, id)))
                 .whenComplete((written, error) -> {
                     plaintext.release();
                     PooledBuffer.discard(rest);
@@ -236,130 +175,127 @@ final class BlobWriter {
         return encrypts ? ChunkCipher.sealedLength(length) : length;
     }
 
-    private CompletableFuture<WriteResult> writeBlob(long expectedLength) {
+    private CompletableFuture<WriteResult> writeBlob(long expectedLength, BlobReservations.ReservedId id) {
         long expected = stored(expectedLength < 0 ? MAX_BYTES : expectedLength);
         StreamBuffers.Reservation memory = store.memory().upload(BlobStore.PIECE_BYTES, expected);
         int pieceBytes = memory.pieceBytes();
         // An upload gets smaller pieces if memory is short.
         batchesPlaintext = pieceBytes == BlobStore.PIECE_BYTES && expected > PLAINTEXT_BATCH_BYTES;
-        String id = names.blob(bucketId);
-        BlobRef planned = new BlobRef(place, id, expected, pieceBytes);
-        GarbageEntry.PreUploadGcEntry intent = GarbageEntry.PreUploadGcEntry.of(planned, names.steadyNow());
+        BlobRef planned = new BlobRef(place, id.id(), expected, pieceBytes);
         if (expectedLength >= 0) { // Otherwise the first piece grows, because most objects are short.
             Bytes begun = piece.toBytes();
             beginPiece((int) Math.min(pieceBytes, expected));
             piece.add(begun);
         }
-        DeferredBlob blob = new DeferredBlob(planned, intent, memory);
-        boolean mayBuffer = defers && (expectedLength < 0 || expected <= pieceBytes);
-        CompletableFuture<WriteResult> result = (mayBuffer ? fill(pieceBytes, true) : CompletableFuture.allOf())
-                .thenCompose(x -> mayBuffer && ended && rest.isEmpty()
-                        ? digest(piece.toBytes())
-                        : blob.announce(new RowCompareAndSet(key)).thenCompose(y -> stream(planned, memory)))
-                .thenCompose(x -> defers ? digested : blob.write(Map.of()))
-                .thenApply(x -> new WriteResult(
-                        size,
-                        md5.value().hex(),
-                        Bytes.EMPTY,
-                        new BlobRef(place, id, storedSize, pieceBytes),
-                        intent,
-                        defers ? blob : null));
-        Futures.whenDone(result, (written, error) -> {
-            if (error != null) {
-                blob.abandon();
-            }
-        });
-        return result;
+        ReceivedBlob blob = new ReceivedBlob(planned, id, memory);
+        return FutureFailures.attempt(() -> stream(planned, memory))
+                .thenCompose(x -> digested)
+                .thenApply(x -> new WriteResult(size, md5.value().hex(), Bytes.EMPTY, blob))
+                .exceptionallyCompose(error -> blob.abandon(error).thenCompose(x -> failedFuture(error)));
     }
 
-    /** Reads the stream to its end, and starts the write of each piece. */
+    /** Reads the stream to its end, and starts the write of each piece but the last. */
     private CompletableFuture<Void> stream(BlobRef planned, StreamBuffers.Reservation memory) {
         int pieceBytes = planned.pieceBytes();
-        return AsyncLoop.whileTrue(() -> fill(pieceBytes, false).thenCompose(y -> {
+        return AsyncLoop.whileTrue(() -> fill(pieceBytes, true).thenCompose(y -> {
             S3Error.ENTITY_TOO_LARGE.throwIf(size > MAX_BYTES);
-            if (piece.size() == 0) {
-                return CompletableFuture.completedFuture(false);
-            }
             // Pieces are digested and written while the next one arrives.
             CompletableFuture<Void> digest = digest(piece.toBytes());
+            if (ended && rest.isEmpty()) {
+                return CompletableFuture.completedFuture(false);
+            }
             return awaitWriteSlot(memory).thenApply(z -> {
                 track(CompletableFuture.allOf(writePiece(planned, Map.of()), digest), memory);
-                beginPiece(ended && rest.isEmpty() ? 0 : Math.clamp(planned.length() - storedSize, 0, pieceBytes));
+                beginPiece(Math.clamp(planned.length() - storedSize, 0, pieceBytes));
                 return true;
             });
         }));
     }
 
     /** The upload's blob. It holds the upload's memory until it is durable or abandoned. */
-    final class DeferredBlob implements ProvisionalUpload.ReceivedBlob {
+    final class ReceivedBlob {
         private final BlobRef planned;
-        private final GarbageEntry.PreUploadGcEntry intent;
+        private final BlobReservations.ReservedId id;
         private final StreamBuffers.Reservation memory;
-        private boolean mayBeAnnounced;
-        private boolean isAnnounced;
-        private boolean mayHaveRecord;
+        private final UncommittedData uncommitted;
+        private boolean hasRecord;
         private boolean isDurable;
 
-        private DeferredBlob(BlobRef planned, GarbageEntry.PreUploadGcEntry intent, StreamBuffers.Reservation memory) {
+        private ReceivedBlob(BlobRef planned, BlobReservations.ReservedId id, StreamBuffers.Reservation memory) {
             this.planned = planned;
-            this.intent = intent;
+            this.id = id;
             this.memory = memory;
+            uncommitted = new UncommittedData(id.id(), id.deadline(), names);
         }
 
-        @Override
-        public BlobAddress address() {
-            return planned.address();
+        BlobRef ref() {
+            return new BlobRef(place, planned.id(), storedSize, planned.pieceBytes());
         }
 
-        @Override
-        public boolean isBuffered() {
-            return pieces == 0;
+        /**
+         * Makes the blob durable.
+         *
+         * @param version the version that will be committed, from which a rebuild can restore it; null for a part
+         */
+        CompletableFuture<UncommittedData> finish(@Nullable ObjectVersion version) {
+            return written()
+                    .thenCompose(x -> {
+                        hasRecord = version != null && store.driver().repair().isPresent();
+                        if (piece.size() > 0) {
+                            track(
+                                    writePiece(
+                                            planned,
+                                            version == null || !hasRecord
+                                                    ? Map.of()
+                                                    : Map.of(
+                                                            Backtrace.UPLOAD,
+                                                            RecordedVersion.CODEC.toBytes(
+                                                                    new RecordedVersion(version, Bytes.EMPTY)))),
+                                    memory);
+                        }
+                        piece.release();
+                        return written();
+                    })
+                    .thenApply(x -> {
+                        isDurable = true;
+                        memory.release();
+                        return uncommitted;
+                    });
         }
 
-        @Override
-        public CompletableFuture<Boolean> announce(RowCompareAndSet change) {
-            if (isAnnounced) {
-                change.expect(intent.cell(), intent.listed());
-            } else {
-                change.addAll(intent.announce(key));
-            }
-            mayBeAnnounced = true;
-            return table.commit(change).thenApply(held -> {
-                isAnnounced |= held;
-                return held;
-            });
-        }
-
-        @Override
-        public CompletableFuture<Void> write(Map<String, Bytes> attributes) {
-            if (piece.size() > 0) {
-                mayHaveRecord = !attributes.isEmpty();
-                track(writePiece(planned, attributes), memory);
-            }
-            piece.release();
-            return written().thenRun(() -> {
-                isDurable = true;
-                memory.release();
-            });
-        }
-
-        /** Frees the memory of an upload that has failed before its commit, and starts to remove its data. */
-        private void abandon() {
+        /** Frees the memory of a failed upload, and removes its data now, because the space may be needed. */
+        private CompletableFuture<Void> abandon(Throwable error) {
             memory.release();
             piece.release();
-            if (mayBeAnnounced) {
-                // The writes must have ended first. Their failure is the upload's, which the client sees.
-                store.background()
-                        .start(
-                                REMOVE,
-                                () -> written().exceptionally(failure -> null).thenCompose(x -> removeUnused()));
+            if (!uncommitted.isRefused(error)) {
+                return CompletableFuture.allOf();
             }
+            // The writes must have ended first. Their failure is the upload's, which the client sees.
+            CompletableFuture<Void> removed = store.background()
+                    .run(
+                            REMOVE,
+                            () -> written()
+                                    .handle((x, failure) -> !hasFailedWrite)
+                                    .thenCompose(areKnown -> remove().thenAccept(isRemoved -> {
+                                        if (areKnown && isRemoved) {
+                                            id.settle().run();
+                                        }
+                                    })));
+            return isDurable ? removed : CompletableFuture.allOf();
         }
 
-        /** Removes the blob, unless a rebuild of the index may have made an object of its record. */
-        private CompletableFuture<Boolean> removeUnused() {
-            return (mayHaveRecord ? table.commit(intent.withdraw(key)) : CompletableFuture.completedFuture(true))
-                    .thenCompose(held -> held ? remove(intent) : CompletableFuture.completedFuture(false));
+        /** Removes the blob, unless a rebuild of the index has made an object of its record. */
+        private CompletableFuture<Boolean> remove() {
+            var claim = new AttributeChange(
+                    Map.of(Backtrace.KEPT, Bytes.EMPTY, SharedData.SHARED, Bytes.EMPTY),
+                    Map.of(Backtrace.DELETED, Backtrace.SET),
+                    List.of());
+            return (hasRecord
+                            ? store.driver().attributes().changeAttributes(place, planned.id(), claim)
+                            : completedFuture(true))
+                    .thenCompose(held -> held && pieces > 0
+                            ? SharedData.removeUnused(store.driver(), ref())
+                            : completedFuture(held));
         }
     }
 
@@ -377,7 +313,7 @@ final class BlobWriter {
                         .call(
                                 data.size(),
                                 () -> blob.owner(bucketId, key)
-                                        .write(store.blobs(place), blob.id(), index, data, attributes)));
+                                        .write(store.driver(), blob.address(), index, data, attributes)));
     }
 
     /**
@@ -396,22 +332,11 @@ final class BlobWriter {
         digested = BufferRetention.during(data, () -> digested.thenCompose(x -> workers.run(() -> md5.update(data))));
     }
 
-    /**
-     * Removes the blob of a failed upload now, without waiting for garbage collection, because its space may be needed.
-     */
-    private CompletableFuture<Boolean> remove(GarbageEntry.PreUploadGcEntry intent) {
-        String id = intent.cell().column().utf8();
-        RowCompareAndSet removal = new RowCompareAndSet(key).remove(intent.cell());
-        return store.blobs(place)
-                .remove(id, pieces)
-                .thenCompose(x -> defers ? UploadClaim.release(table, id, removal) : table.commit(removal));
-    }
-
     /** Completes when the write window and the memory budget allow another piece to be written. */
     private CompletableFuture<Void> awaitWriteSlot(StreamBuffers.Reservation memory) {
         return AsyncLoop.whileTrue(() -> {
             CompletableFuture<Void> oldest = writes.peek();
-            return oldest == null || !oldest.isDone() && writes.size() < WINDOW && memory.borrow(writing)
+            return oldest == null || !oldest.isDone() && pieces > 1 && writes.size() < WINDOW && memory.borrow(writing)
                     ? CompletableFuture.completedFuture(false)
                     : writes.remove().thenApply(x -> true);
         });
@@ -422,6 +347,7 @@ final class BlobWriter {
         writing++;
         writes.add(write.whenComplete((x, error) -> {
             writing--;
+            hasFailedWrite |= error != null;
             memory.borrow(Math.max(0, writing - 1));
         }));
     }

@@ -1,12 +1,12 @@
 package io.spirula.rgw.storage;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.AttemptOutcome;
-import io.spirula.rgw.backtrace.BacktraceKeepingTable;
-import io.spirula.rgw.backtrace.ProvisionalUpload;
+import io.spirula.common.stream.LoopStep;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.VersionReplacedException;
@@ -17,15 +17,18 @@ import io.spirula.rgw.storage.ObjectVersion.DataLayout;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.RowUpdateQueues;
+import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +46,7 @@ record BucketIndex(
         RowUpdateQueues queues,
         IdGenerator names,
         Duration garbageDelay,
-        PreCommitObserver observer,
+        CommitSteps steps,
         Supplier<MultisiteCallbacks.@Nullable SyncLogWriter> journals,
         Supplier<CompletableFuture<Void>> guard) {
     static final String OBJECTS = "objects";
@@ -61,6 +64,8 @@ record BucketIndex(
     /** The maximum number of attempts at a change that keeps conflicting with other writes of its key. */
     private static final int MAX_ATTEMPTS = 100;
 
+    private static final int SEARCHED_VERSIONS = 100;
+
     /** Creates a new object version once its sort key is known. */
     interface VersionFactory {
         /**
@@ -71,20 +76,20 @@ record BucketIndex(
     }
 
     /**
-     * A callback that sees each bucket index change before its commit. It returns a task to run once the change is
-     * durable.
-     */
-    interface PreCommitObserver {
-        Runnable observe(ObjectChangeKind kind, Bytes key, ObjectVersion version, RowCompareAndSet change);
-    }
-
-    /**
      * An edit of an object version's metadata, such as its tags or its ACL. The edit may add further writes to the same
      * bucket index update.
      */
     interface MetadataEdit {
         ObjectVersion apply(ObjectVersion version, RowCompareAndSet change);
     }
+
+    /**
+     * The data of a new version.
+     *
+     * @param order the sort key with which the data has recorded the version. It is used unless the key has a newer
+     *     one.
+     */
+    record NewData(UncommittedData data, String order) {}
 
     /**
      * One attempt at a read-modify-write of an object key's bucket index entries, given the entries as they were just
@@ -169,7 +174,7 @@ record BucketIndex(
      */
     CompletableFuture<ObjectVersion> insert(
             Bytes key, Consumer<@Nullable ObjectVersion> condition, VersionFactory draft) {
-        return insert(key, condition, draft, false);
+        return insert(key, condition, draft, false, null);
     }
 
     /**
@@ -179,34 +184,49 @@ record BucketIndex(
      *     concurrently, regardless of timestamps
      */
     CompletableFuture<ObjectVersion> insert(
-            Bytes key, Consumer<@Nullable ObjectVersion> condition, VersionFactory draft, boolean yields) {
-        return change(key, insertion(key, condition, draft, yields));
-    }
-
-    /**
-     * Inserts a version whose blob is not durable yet, as a {@link ProvisionalUpload}. If the key is contended, makes
-     * the blob durable first instead.
-     */
-    CompletableFuture<ObjectVersion> insert(
             Bytes key,
             Consumer<@Nullable ObjectVersion> condition,
             VersionFactory draft,
             boolean yields,
-            ProvisionalUpload.ReceivedBlob blob) {
-        Supplier<CompletableFuture<ObjectVersion>> dataFirst = () -> blob.announce(new RowCompareAndSet(key))
-                .thenAccept(S3Error.OPERATION_ABORTED::throwUnless)
-                .thenCompose(x -> blob.write(Map.of()))
-                .thenCompose(x -> insert(key, condition, draft, yields));
-        if (queues.hasQueue(key) || !(table instanceof BacktraceKeepingTable keeping)) {
-            return dataFirst.get();
+            @Nullable NewData added) {
+        if (added == null) {
+            return change(key, insertion(key, condition, draft, yields, ""));
         }
-        var upload = new ProvisionalUpload(keeping, key, blob, guard);
-        // The version must sort as older than those written after the claim, even if this gateway pauses.
-        var view = new BucketIndex(upload, queues, names.frozen(), garbageDelay, observer, journals, guard);
-        return upload.run(() -> view.once(key, view.insertion(key, condition, draft, yields)))
-                .thenCompose(first -> first instanceof AttemptOutcome.Done<ObjectVersion>(ObjectVersion version)
-                        ? CompletableFuture.completedFuture(version)
-                        : dataFirst.get());
+        List<ObjectVersion> sent = new ArrayList<>();
+        KeyUpdateAttempt<ObjectVersion> insertion = insertion(
+                key,
+                condition,
+                (order, change) -> {
+                    added.data.adopt(change);
+                    sent.add(draft.finish(order, change));
+                    return sent.getLast();
+                },
+                yields,
+                added.order);
+        return change(
+                key,
+                (stored, row, removedNull) -> sent.isEmpty()
+                        ? insertion.run(stored, row, removedNull)
+                        : wasApplied(key, sent.getLast(), added.data)
+                                .thenCompose(wasApplied -> wasApplied
+                                        ? completedFuture(AttemptOutcome.done(sent.getLast()))
+                                        : insertion.run(stored, row, removedNull)));
+    }
+
+    /** Returns whether a commit has taken effect although it seemed to fail, as after the loss of its reply. */
+    private CompletableFuture<Boolean> wasApplied(Bytes key, ObjectVersion sent, UncommittedData data) {
+        CellAddress older = BucketIndexEntry.older(sent.order());
+        return table.read(key, List.of(BucketIndexEntry.CELL, older, data.fence()))
+                .thenApply(cells -> {
+                    BucketIndexEntry row = BucketIndexEntry.of(stored(cells));
+                    boolean isCurrent = row != null
+                            && (!sent.isImported() && row.current().order().equals(sent.order())
+                                    || sent.content().blob() != null
+                                            && row.current().content().equals(sent.content()));
+                    return isCurrent
+                            || !sent.isImported() && cells.containsKey(older)
+                            || data.wasReleased(cells.get(data.fence()));
+                });
     }
 
     /**
@@ -217,56 +237,65 @@ record BucketIndex(
      */
     CompletableFuture<AttemptOutcome<ObjectVersion>> tryInsert(
             Bytes key, Consumer<@Nullable ObjectVersion> condition, VersionFactory draft, int number) {
-        KeyUpdateAttempt<ObjectVersion> insertion = insertion(key, condition, draft, false);
+        KeyUpdateAttempt<ObjectVersion> insertion = insertion(key, condition, draft, false, "");
         return number > 0 || queues.hasQueue(key) ? queues.add(key, () -> once(key, insertion)) : once(key, insertion);
     }
 
     private KeyUpdateAttempt<ObjectVersion> insertion(
-            Bytes key, Consumer<@Nullable ObjectVersion> condition, VersionFactory draft, boolean yields) {
+            Bytes key,
+            Consumer<@Nullable ObjectVersion> condition,
+            VersionFactory draft,
+            boolean yields,
+            String preferredOrder) {
         return (stored, row, removedNull) -> {
             condition.accept(row == null ? null : row.current());
             RowCompareAndSet change = new RowCompareAndSet(key).expect(BucketIndexEntry.CELL, stored);
             // Cells of the replaced version come first, because the new one may use them again.
             RowCompareAndSet own = new RowCompareAndSet(key);
-            ObjectVersion version = draft.finish(nextOrder(row, removedNull, change, yields), own);
+            ObjectVersion version = draft.finish(nextOrder(row, removedNull, change, yields, preferredOrder), own);
             if (version.isImported()) {
                 return insertImported(stored, version, change, own);
             }
-            CompletableFuture<Void> replaced = CompletableFuture.completedFuture(null);
-            String olderNull = "";
-            if (row != null) {
-                ObjectVersion last = row.current();
-                if (!version.isNull() || !last.isNull()) {
-                    change.put(BucketIndexEntry.older(last.order()), ObjectVersion.CODEC.toBytes(last));
-                }
-                if (!version.isNull()) {
-                    olderNull = last.isNull() ? last.order() : row.olderNull();
-                } else if (last.isNull()) {
-                    replaced = replace(key, last, change);
-                } else if (!row.olderNull().isEmpty()) {
-                    replaced = older(key, requireNonNull(stored), "null").thenCompose(found -> {
-                        NoncurrentVersionCell old =
-                                found instanceof AttemptOutcome.Done<NoncurrentVersionCell>(NoncurrentVersionCell read)
-                                        ? read
-                                        : null;
-                        ObjectVersion oldNull = old == null ? null : old.version();
-                        if (old == null || oldNull == null) { // The commit fails, because the row has changed.
-                            return CompletableFuture.completedFuture(null);
-                        }
-                        change.remove(old.cell(), old.stored());
-                        return replace(key, oldNull, change);
-                    });
-                }
+            ObjectVersion last = row == null ? null : row.current();
+            if (last != null && !(version.isNull() && last.isNull())) {
+                change.put(BucketIndexEntry.older(last.order()), ObjectVersion.CODEC.toBytes(last));
             }
-            BucketIndexEntry next = new BucketIndexEntry(version, olderNull);
-            return replaced.thenCompose(x -> {
-                change.addAll(own);
-                change.put(BucketIndexEntry.CELL, next.toBytes());
-                BucketIndexEntry.count(change, version, 1);
-                ObjectChangeKind kind = version.deleteMarker() ? ObjectChangeKind.MARKED : ObjectChangeKind.CREATED;
-                return commit(change, version, observe(kind, key, version, change));
-            });
+            String olderNull = row == null || version.isNull()
+                    ? ""
+                    : row.current().isNull() ? row.current().order() : row.olderNull();
+            return (version.isNull()
+                            ? removeNull(stored, change)
+                            : CompletableFuture.<@Nullable RecordedVersion>completedFuture(null))
+                    .thenCompose(replaced -> {
+                        change.addAll(own);
+                        change.put(BucketIndexEntry.CELL, new BucketIndexEntry(version, olderNull).toBytes());
+                        return commit(VersionChange.insertion(replaced, version, change), version);
+                    });
         };
+    }
+
+    /** Adds the removal of a key's null version to a change that overwrites it. Returns null if the key has none. */
+    private CompletableFuture<@Nullable RecordedVersion> removeNull(@Nullable Bytes stored, RowCompareAndSet change) {
+        BucketIndexEntry row = BucketIndexEntry.of(stored);
+        if (stored == null
+                || row == null
+                || !row.current().isNull() && row.olderNull().isEmpty()) {
+            return completedFuture(null);
+        }
+        if (row.current().isNull()) {
+            return replace(row.current(), change);
+        }
+        return older(change.row(), stored, "null").thenCompose(found -> {
+            NoncurrentVersionCell old =
+                    found instanceof AttemptOutcome.Done<NoncurrentVersionCell>(NoncurrentVersionCell read)
+                            ? read
+                            : null;
+            ObjectVersion oldNull = old == null ? null : old.version();
+            // Without it, the commit fails, because the row has changed.
+            return old == null || oldNull == null
+                    ? completedFuture(null)
+                    : replace(oldNull, change.remove(old.cell(), old.stored()));
+        });
     }
 
     /**
@@ -282,14 +311,9 @@ record BucketIndex(
             condition.accept(old);
             S3Error.OPERATION_ABORTED.throwIf(old.hasLock());
             RowCompareAndSet change = new RowCompareAndSet(key);
-            ObjectVersion version = draft.finish(nextOrder(row, removedNull, change, true), change);
+            ObjectVersion version = draft.finish(nextOrder(row, removedNull, change, true, ""), change);
             change.replace(BucketIndexEntry.CELL, stored, new BucketIndexEntry(version, "").toBytes());
-            // The upkeep of backtraces finds the blobs of a new version only if the change has its list of parts.
-            CompletableFuture<?> listed = old.content().place() == DataLayout.PARTS
-                    ? body(key, old).thenApply(parts -> change.replace(BucketIndexEntry.body(old), parts, parts))
-                    : CompletableFuture.allOf();
-            return listed.thenCompose(
-                    unused -> commit(change, version, observe(ObjectChangeKind.CREATED, key, version, change)));
+            return commit(new VersionChange(ObjectChangeKind.CREATED, old, version, List.of(), change), version);
         });
     }
 
@@ -326,9 +350,11 @@ record BucketIndex(
                                             && version.order().compareTo(old.order()) < 0),
                     "Another version has been written in its place.");
             BucketIndexEntry rest = old == null || row == null ? row : row.withoutNull(old, change);
-            return (old == null ? CompletableFuture.allOf() : replace(key, old, change))
-                    .thenCompose(unused -> overrideTombstone(version, change))
-                    .thenCompose(ignored -> {
+            return overrideTombstone(version, change)
+                    .thenCompose(unused -> old == null
+                            ? CompletableFuture.<@Nullable RecordedVersion>completedFuture(null)
+                            : replace(old, change))
+                    .thenCompose(replaced -> {
                         change.expect(BucketIndexEntry.older(version.order()), null)
                                 .addAll(own);
                         Bytes entry = BucketIndexEntry.withVersion(rest, version, change)
@@ -338,9 +364,7 @@ record BucketIndex(
                                 ? Bytes.EMPTY
                                 : Bytes.ofHex(names.unique().substring(16));
                         change.put(BucketIndexEntry.CELL, Bytes.concat(List.of(entry, nonce)));
-                        ObjectChangeKind kind =
-                                version.deleteMarker() ? ObjectChangeKind.MARKED : ObjectChangeKind.CREATED;
-                        return commit(change, version, observe(kind, key, version, change));
+                        return commit(VersionChange.insertion(replaced, version, change), version);
                     });
         });
     }
@@ -394,7 +418,7 @@ record BucketIndex(
                         if (version.isNull()) {
                             change.put(BucketIndexEntry.CELL, new BucketIndexEntry(row.current(), "").toBytes());
                         }
-                        return remove(key, version, change);
+                        return remove(version, change);
                     }));
         });
     }
@@ -408,27 +432,32 @@ record BucketIndex(
                     rank == RequiredVersionPosition.ONLY && !page.entries().isEmpty());
             BucketIndexEntry rest = row.withoutCurrent(page, change);
             change.set(BucketIndexEntry.CELL, rest == null ? null : rest.toBytes());
-            return remove(key, row.current(), change);
+            return remove(row.current(), change);
         });
     }
 
-    private CompletableFuture<AttemptOutcome<DeleteResult>> remove(
-            Bytes key, ObjectVersion version, RowCompareAndSet change) {
-        return discard(key, version, change)
-                .thenCompose(x -> commit(
-                        change,
-                        new DeleteResult(version, null),
-                        observe(ObjectChangeKind.REMOVED, key, version, change)));
+    private CompletableFuture<AttemptOutcome<DeleteResult>> remove(ObjectVersion version, RowCompareAndSet change) {
+        return forget(version, change)
+                .thenCompose(
+                        removed -> commit(VersionChange.removal(removed, change), new DeleteResult(version, null)));
     }
 
     /** Changes a version's metadata. Fails with NoSuchKey or NoSuchVersion if it does not exist. */
     CompletableFuture<ObjectVersion> update(Bytes key, @Nullable String id, MetadataEdit edit) {
+        return update(key, id, edit, List.of());
+    }
+
+    /**
+     * Changes a version like {@link #update(Bytes, String, MetadataEdit)}, and releases blobs that the edit replaces.
+     */
+    CompletableFuture<ObjectVersion> update(Bytes key, @Nullable String id, MetadataEdit edit, List<BlobRef> released) {
         return change(key, (stored, row, removedNull) -> {
             RowCompareAndSet change = new RowCompareAndSet(key).expect(BucketIndexEntry.CELL, stored);
             if (row != null && (id == null || row.current().id().equals(id))) {
                 ObjectVersion edited = edit(row.current(), edit, change);
                 change.put(BucketIndexEntry.CELL, new BucketIndexEntry(edited, row.olderNull()).toBytes());
-                return commit(change, edited, observe(ObjectChangeKind.UPDATED, key, edited, change));
+                return commit(
+                        new VersionChange(ObjectChangeKind.UPDATED, row.current(), edited, released, change), edited);
             }
             if (stored == null || id == null) {
                 throw new S3Exception(id == null ? S3Error.NO_SUCH_KEY : S3Error.NO_SUCH_VERSION);
@@ -438,7 +467,8 @@ record BucketIndex(
                         ObjectVersion version = S3Error.NO_SUCH_VERSION.throwIfNull(found.version());
                         ObjectVersion edited = edit(version, edit, change);
                         change.replace(found.cell(), found.stored(), ObjectVersion.CODEC.toBytes(edited));
-                        return commit(change, edited, observe(ObjectChangeKind.UPDATED, key, edited, change));
+                        return commit(
+                                new VersionChange(ObjectChangeKind.UPDATED, version, edited, released, change), edited);
                     }));
         });
     }
@@ -449,16 +479,24 @@ record BucketIndex(
      * let that deletion win.
      */
     private String nextOrder(
-            @Nullable BucketIndexEntry row, @Nullable Bytes removedNull, RowCompareAndSet change, boolean yields) {
+            @Nullable BucketIndexEntry row,
+            @Nullable Bytes removedNull,
+            RowCompareAndSet change,
+            boolean yields,
+            String preferred) {
         MultisiteCallbacks.SyncLogWriter journal = journals.get();
-        String newest = row == null ? "" : row.current().order();
-        if (journal == null) {
-            return names.order(newest);
+        String last = row == null ? "" : row.current().order();
+        if (journal != null) {
+            change.expect(MultisiteCallbacks.REMOVED_NULL, removedNull);
+            String removed = removedNull == null ? last : journal.removedOrder(removedNull);
+            last = last.isEmpty() || removed.compareTo(last) < 0 ? removed : last;
         }
-        change.expect(MultisiteCallbacks.REMOVED_NULL, removedNull);
-        String removed = removedNull == null ? newest : journal.removedOrder(removedNull);
-        String last = newest.isEmpty() || removed.compareTo(newest) < 0 ? removed : newest;
-        return yields && !last.isEmpty() ? names.orderJustAfter(last) : names.order(last);
+        if (journal != null && yields && !last.isEmpty()) {
+            return names.orderJustAfter(last);
+        }
+        return !preferred.isEmpty() && (last.isEmpty() || preferred.compareTo(last) < 0)
+                ? preferred
+                : names.order(last);
     }
 
     private ObjectVersion edit(ObjectVersion version, MetadataEdit edit, RowCompareAndSet change) {
@@ -467,17 +505,31 @@ record BucketIndex(
         return journal == null ? edited : journal.stamp(version, edited);
     }
 
-    private Runnable observe(ObjectChangeKind kind, Bytes key, ObjectVersion version, RowCompareAndSet change) {
-        MultisiteCallbacks.SyncLogWriter journal = journals.get();
-        Runnable observed = observer.observe(kind, key, version, change);
-        if (journal == null) {
-            return observed;
-        }
-        Runnable recorded = journal.record(kind, version, change);
-        return () -> {
-            observed.run();
-            recorded.run();
-        };
+    /** Returns a version with its list of parts, if it has one. Fails like {@link #body}. */
+    CompletableFuture<RecordedVersion> recorded(Bytes key, ObjectVersion version) {
+        return (version.content().place() == DataLayout.PARTS ? body(key, version) : completedFuture(Bytes.EMPTY))
+                .thenApply(parts -> new RecordedVersion(version, parts));
+    }
+
+    /** Returns the newest version of a key that passes a test, or null. Reads all of its versions if there is none. */
+    CompletableFuture<@Nullable ObjectVersion> search(Bytes key, Predicate<ObjectVersion> test) {
+        return AsyncLoop.<Bytes, Optional<ObjectVersion>>iterate(
+                        Bytes.EMPTY,
+                        column -> table.scanVersions(key, column, SEARCHED_VERSIONS)
+                                .thenApply(page -> {
+                                    Optional<ObjectVersion> found = page.entries().stream()
+                                            .filter(entry -> entry.row().equals(key))
+                                            .map(entry -> ObjectVersion.CODEC.fromBytes(entry.value()))
+                                            .filter(test)
+                                            .findFirst();
+                                    ScanPosition next = page.next();
+                                    return found.isPresent()
+                                                    || next == null
+                                                    || !next.row().equals(key)
+                                            ? LoopStep.last(found)
+                                            : LoopStep.next(next.column());
+                                }))
+                .thenApply(found -> found.orElse(null));
     }
 
     /** Returns the parts of a version that was uploaded in parts. */
@@ -519,43 +571,24 @@ record BucketIndex(
      * the version has an Object Lock. That can happen only to a request that began before Object Lock was enabled on
      * the bucket.
      */
-    private CompletableFuture<Void> replace(Bytes key, ObjectVersion version, RowCompareAndSet change) {
+    private CompletableFuture<@Nullable RecordedVersion> replace(ObjectVersion version, RowCompareAndSet change) {
         S3Error.OPERATION_ABORTED.throwIf(version.hasLock());
-        return discard(key, version, change);
+        return forget(version, change).thenApply(removed -> removed);
     }
 
-    /** Adds the removal of a version's data to a change. */
-    private CompletableFuture<Void> discard(Bytes key, ObjectVersion version, RowCompareAndSet change) {
+    /** Adds the removal of a version's further entries to a change, and reads its list of parts if it has one. */
+    private CompletableFuture<RecordedVersion> forget(ObjectVersion version, RowCompareAndSet change) {
         BucketIndexEntry.forget(version, change);
-        ObjectVersion.DataLocation content = version.content();
-        if (content.place() != DataLayout.PARTS) {
-            if (content.place() == DataLayout.INLINE) {
-                change.removeOfSize(BucketIndexEntry.body(version), (int) version.size());
-            } else if (content.blob() != null) {
-                discard(List.of(content.blob()), change);
-            }
-            return CompletableFuture.completedFuture(null);
-        }
-        change.remove(BucketIndexEntry.body(version));
-        return findBody(key, version).thenAccept(value -> {
-            if (value != null) { // otherwise the commit fails, because the row has changed
-                discard(UploadedPart.all(value).stream().map(UploadedPart::blob).toList(), change);
-            }
-        });
+        return version.content().place() != DataLayout.PARTS
+                ? completedFuture(new RecordedVersion(version, Bytes.EMPTY))
+                // Without the list, the commit fails, because the row has changed.
+                : findBody(change.row(), version)
+                        .thenApply(parts -> new RecordedVersion(version, parts == null ? Bytes.EMPTY : parts));
     }
 
-    /** Adds a garbage collection entry for blobs to a change. */
-    void discard(List<BlobRef> blobs, RowCompareAndSet change) {
-        if (!blobs.isEmpty()) {
-            GarbageEntry garbage = new GarbageEntry(names.steadyNow().plus(garbageDelay), new ArrayList<>(blobs));
-            change.put(GarbageEntry.cell(names.unique()), GarbageEntry.CODEC.toBytes(garbage));
-        }
-    }
-
-    /** Returns a view whose changes cause no events and no entries in the sync log. */
-    BucketIndex unobserved() {
-        return new BucketIndex(
-                table, queues, names, garbageDelay, (kind, key, version, change) -> () -> {}, () -> null, guard);
+    /** Adds a garbage collection entry for blobs that no version has had to a change. */
+    void discard(List<BlobRef> blobs, String source, RowCompareAndSet change) {
+        new GarbageEntry(names.steadyNow().plus(garbageDelay), blobs, source).addTo(change);
     }
 
     /** Returns a view whose commits must pass another guard first. */
@@ -565,7 +598,7 @@ record BucketIndex(
                 queues,
                 names,
                 garbageDelay,
-                observer,
+                steps,
                 journals,
                 () -> other.get().thenCompose(unused -> guard.get()));
     }
@@ -575,13 +608,8 @@ record BucketIndex(
         return guard.get().thenCompose(unused -> table.commit(change));
     }
 
-    private <T> CompletableFuture<AttemptOutcome<T>> commit(RowCompareAndSet change, T result, Runnable committed) {
-        return commit(change).thenApply(held -> {
-            if (held) {
-                committed.run();
-            }
-            return AttemptOutcome.doneIf(held, result);
-        });
+    private <T> CompletableFuture<AttemptOutcome<T>> commit(VersionChange change, T result) {
+        return steps.commit(change, this::commit).thenApply(held -> AttemptOutcome.doneIf(held, result));
     }
 
     /**

@@ -1,19 +1,12 @@
 package io.spirula.rgw.storage;
 
-import static java.util.Objects.requireNonNull;
-
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.rgw.backtrace.BucketIndexFormat;
-import io.spirula.rgw.pack.PackSlot;
-import io.spirula.rgw.pack.SmallVersionFormat;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
-import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,88 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record BucketIndexEntry(ObjectVersion current, String olderNull) {
     public static final CellAddress CELL = new CellAddress(TableSection.CURRENT);
-
-    /** The format of the bucket index, for the upkeep of backtraces. */
-    static final BucketIndexFormat FORMAT = new BucketIndexFormat() {
-        @Override
-        public BucketIndexFormat.Version version(Bytes stored) {
-            ObjectVersion version = ObjectVersion.CODEC.fromBytes(stored);
-            BlobRef blob = version.content().blob();
-            PackSlot slot = version.content().slot();
-            return new BucketIndexFormat.Version(
-                    version.order(),
-                    version.deleteMarker(),
-                    blob != null ? blob.address() : slot != null ? slot.address() : null,
-                    version.content().place() == ObjectVersion.DataLayout.PARTS ? body(version) : null,
-                    new Decoder(stored).structBytes());
-        }
-
-        @Override
-        public Bytes outline(Bytes stored) {
-            ObjectVersion version = ObjectVersion.CODEC.fromBytes(stored);
-            return version.deleteMarker()
-                    ? stored
-                    : ObjectVersion.CODEC.toBytes(new ObjectVersion(
-                            version.order(),
-                            version.isNull(),
-                            false,
-                            version.modified(),
-                            0,
-                            "",
-                            "",
-                            "",
-                            Bytes.EMPTY,
-                            Map.of(),
-                            version.keptId(),
-                            ObjectVersion.DataLocation.NONE));
-        }
-
-        @Override
-        public List<BucketIndexFormat.Part> parts(Bytes body) {
-            return new Decoder(body)
-                    .list(Decoder::structBytes).stream()
-                            .map(part -> new BucketIndexFormat.Part(
-                                    UploadedPart.CODEC.fromBytes(part).blob().address(), part))
-                            .toList();
-        }
-
-        @Override
-        public String noncurrentNullOrder(Bytes current) {
-            return requireNonNull(of(current)).olderNull;
-        }
-
-        @Override
-        public CellAddress current() {
-            return CELL;
-        }
-
-        @Override
-        public CellAddress noncurrent(String order) {
-            return older(order);
-        }
-    };
-
-    /** The format of the bucket index, for packs. */
-    public static final SmallVersionFormat SMALL_VERSIONS = new SmallVersionFormat() {
-        @Override
-        public SmallVersionFormat.@Nullable SmallVersion decode(Bytes stored) {
-            ObjectVersion version = ObjectVersion.CODEC.fromBytes(stored);
-            return version.isSmall()
-                    ? new SmallVersionFormat.SmallVersion(
-                            version.order(),
-                            version.id(),
-                            version.storageClass(),
-                            (int) version.size(),
-                            version.content().slot())
-                    : null;
-        }
-
-        @Override
-        public Bytes withSlot(Bytes version, PackSlot slot) {
-            return ObjectVersion.CODEC.toBytes(
-                    ObjectVersion.CODEC.fromBytes(version).packed(slot));
-        }
-    };
 
     public Bytes toBytes() {
         return new Encoder().put(ObjectVersion.CODEC, current).string(olderNull).toBytes();
@@ -161,13 +72,13 @@ public record BucketIndexEntry(ObjectVersion current, String olderNull) {
 
     /**
      * Inserts a version among a key's versions by its sort key, and returns the key's new index entry. Adds the entry
-     * of the version that is then noncurrent, and the counters, to {@code change}.
+     * of the version that is then noncurrent to {@code change}.
      *
      * @param row the key's index entry; null if the key has no version
      */
     public static BucketIndexEntry withVersion(
             @Nullable BucketIndexEntry row, ObjectVersion version, RowCompareAndSet change) {
-        count(change, version, 1);
+
         if (!version.keptId().isEmpty()) {
             change.put(orderOf(version.id()), Bytes.of(version.order()));
         }
@@ -181,9 +92,13 @@ public record BucketIndexEntry(ObjectVersion current, String olderNull) {
                 isNewest ? version : row.current(), older.isNull() ? older.order() : row.olderNull());
     }
 
-    /** Subtracts a removed version from the counters, and removes the entry of an id that it has kept. */
+    /** Removes the further entries of a version that leaves the index: its body, and an id that it has kept. */
     public static void forget(ObjectVersion version, RowCompareAndSet change) {
-        count(change, version, -1);
+        if (version.content().place() == ObjectVersion.DataLayout.INLINE) {
+            change.removeOfSize(body(version), (int) version.size());
+        } else if (version.content().place() == ObjectVersion.DataLayout.PARTS) {
+            change.remove(body(version));
+        }
         if (!version.keptId().isEmpty()) {
             change.remove(orderOf(version.id()));
         }

@@ -6,24 +6,23 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
 import io.spirula.common.stream.ByteSource;
 import io.spirula.common.stream.FutureFailures;
-import io.spirula.rgw.backtrace.BacktraceKeepingTable;
-import io.spirula.rgw.backtrace.ProvisionalUpload;
 import io.spirula.rgw.crypt.ChunkCipher;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.keyring.KeySet;
-import io.spirula.rgw.keyring.KeySetStore;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.VersionReplacedException;
-import io.spirula.rgw.pack.PackedBodyCache;
+import io.spirula.rgw.pack.PackSlot;
 import io.spirula.rgw.storage.ObjectVersion.DataLayout;
 import io.spirula.rgw.storage.ObjectVersion.DataLocation;
-import io.spirula.rgw.store.ActiveDownloads;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.BackgroundTasks;
+import io.spirula.rgw.stream.WorkerPool;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -36,14 +35,10 @@ import org.jspecify.annotations.Nullable;
  * does not authorize requests.
  */
 public final class BucketObjects {
+    private final ObjectStorage storage;
     private final ObjectDataContext store;
     private final Bucket bucket;
     private final BucketIndex index;
-    private final QuotaEnforcer quotas;
-    private final ActiveDownloads downloads;
-    private final PackedBodyCache packedBodies;
-    private final Function<String, CompletableFuture<Boolean>> packRoom;
-    private final KeySetStore ringKeys;
     private final @Nullable User sender;
     private @Nullable Origin origin;
 
@@ -70,28 +65,15 @@ public final class BucketObjects {
     }
 
     /**
-     * @param packRoom is {@link PackAdmission#awaitRoom}
      * @param sender the requesting user, if already loaded; the quota check uses it instead of reading the bucket's
      *     owner again
      */
     BucketObjects(
-            ObjectDataContext store,
-            Bucket bucket,
-            BucketIndex index,
-            QuotaEnforcer quotas,
-            ActiveDownloads downloads,
-            PackedBodyCache packedBodies,
-            Function<String, CompletableFuture<Boolean>> packRoom,
-            KeySetStore ringKeys,
-            @Nullable User sender) {
-        this.ringKeys = ringKeys;
-        this.packRoom = packRoom;
+            ObjectStorage storage, ObjectDataContext store, Bucket bucket, BucketIndex index, @Nullable User sender) {
+        this.storage = storage;
         this.store = store;
         this.bucket = bucket;
         this.index = index;
-        this.quotas = quotas;
-        this.downloads = downloads;
-        this.packedBodies = packedBodies;
         this.sender = sender;
     }
 
@@ -100,8 +82,7 @@ public final class BucketObjects {
      * the attribute {@link ObjectAttributeNames#IMPORTED}. It never replaces a version that a client has written.
      */
     public BucketObjects importing(Origin from) {
-        BucketObjects view =
-                new BucketObjects(store, bucket, index, quotas, downloads, packedBodies, packRoom, ringKeys, sender);
+        BucketObjects view = new BucketObjects(storage, store, bucket, index, sender);
         view.origin = from;
         return view;
     }
@@ -112,8 +93,7 @@ public final class BucketObjects {
      * one that came after the check.
      */
     public BucketObjects requiring(Supplier<CompletableFuture<Void>> check) {
-        BucketObjects view = new BucketObjects(
-                store, bucket, index.guardedBy(check), quotas, downloads, packedBodies, packRoom, ringKeys, sender);
+        BucketObjects view = new BucketObjects(storage, store, bucket, index.guardedBy(check), sender);
         view.origin = origin;
         return view;
     }
@@ -126,6 +106,11 @@ public final class BucketObjects {
     /** Returns a version, or the current one if {@code versionId} is null. Returns null if it does not exist. */
     public CompletableFuture<@Nullable ObjectVersion> find(Bytes key, @Nullable String versionId) {
         return index.find(key, versionId, false);
+    }
+
+    /** Returns the version that the completion of a multipart upload has created, or null if it does not exist. */
+    public CompletableFuture<@Nullable ObjectVersion> findCompleted(Bytes key, String uploadId) {
+        return index.search(key, version -> uploadId.equals(version.attribute(ObjectAttributeNames.UPLOAD)));
     }
 
     /** Finds a version as {@link #find} does, and fetches its inline data, if any, in the same read. */
@@ -157,18 +142,80 @@ public final class BucketObjects {
         DataKey dataKey = draft.key();
         ChunkCipher cipher = dataKey == null ? null : dataKey.cipher("");
         long length = draft.expectedLength();
-        return counted(1, length, upload -> {
-            BlobWriter writer = writer(key, draft.storageClass(), upload.limit(body), cipher);
-            if (origin == null && store.driver().repair().isPresent()) {
-                writer.deferDurability();
-            }
-            return writer.write(
-                    length,
-                    BlobWriter.INLINE_BYTES,
-                    data -> data.blob() != null
-                            ? insert(key, draft, data, condition, yields)
-                            : admitSmall(draft).thenCompose(unused -> insert(key, draft, data, condition, yields)));
-        });
+        return counted(
+                1,
+                length,
+                upload -> writer(key, draft.storageClass(), upload.limit(body), cipher)
+                        .write(length, BlobWriter.INLINE_BYTES, data -> insert(key, draft, data, condition, yields)));
+    }
+
+    /**
+     * Stores a new current version that shares the data of another one. The result is empty, and nothing is changed, if
+     * the source is small, lies in another pool or has too many copies. Fails with {@link VersionReplacedException} if
+     * the source is gone.
+     *
+     * @param draft has the source's data key, if that is encrypted
+     */
+    public CompletableFuture<Optional<ObjectVersion>> putShared(
+            Bytes key,
+            NewObjectMetadata draft,
+            RecordedVersion source,
+            Consumer<@Nullable ObjectVersion> condition,
+            boolean yields) {
+        ObjectVersion original = source.version();
+        SharedCopy shared = share(SharedData.withShares(source.blobs()));
+        return ifShared(
+                shared,
+                draft.storageClass(),
+                () -> counted(1, original.size(), upload -> {
+                    RecordedVersion data = source.moved(draft.storageClass(), shared.blobs());
+                    Map<String, String> attributes = draft.attributes().apply(original.etag());
+                    BucketIndex.VersionFactory factory = (order, change) -> {
+                        ObjectVersion version = version(
+                                order,
+                                draft,
+                                attributes,
+                                original.size(),
+                                original.etag(),
+                                data.version().content().withoutBody());
+                        new RecordedVersion(version, data.body()).addBody(change);
+                        return version;
+                    };
+                    ObjectVersion planned = plan(key, factory);
+                    return shared.commit(
+                            bucket.id(),
+                            key,
+                            new RecordedVersion(planned, data.body()),
+                            uncommitted -> insert(key, condition, factory, yields, planned, uncommitted));
+                }));
+    }
+
+    /**
+     * Returns a version with its list of parts, if it has one. Fails with {@link VersionReplacedException} if it is
+     * gone.
+     */
+    public CompletableFuture<RecordedVersion> recorded(Bytes key, ObjectVersion version) {
+        return index.recorded(key, version);
+    }
+
+    CompletableFuture<Void> journalNow(Bytes key, ObjectVersion version) {
+        return storage.journalNow(bucket.id(), List.of(new VersionName(key, version.name())));
+    }
+
+    WorkerPool workers() {
+        return store.workers();
+    }
+
+    SharedCopy share(List<BlobRef> ranges) {
+        return new SharedCopy(store, index.names(), ranges);
+    }
+
+    <T> CompletableFuture<Optional<T>> ifShared(
+            SharedCopy copy, String storageClass, Supplier<CompletableFuture<T>> commit) {
+        requireSpace(storageClass);
+        return copy.isWorthwhile(store.placement().place(storageClass))
+                .thenCompose(
+                        shares -> shares ? commit.get().thenApply(Optional::of) : completedFuture(Optional.empty()));
     }
 
     /**
@@ -197,7 +244,8 @@ public final class BucketObjects {
     }
 
     private CompletableFuture<Void> admitSmall(NewObjectMetadata draft) {
-        return packRoom.apply(draft.storageClass())
+        return storage.packAdmission()
+                .awaitRoom(draft.storageClass())
                 .thenAccept(hasRoom ->
                         S3Error.SLOW_DOWN.throwIf(!hasRoom, "Too many small objects wait for the data pool."));
     }
@@ -207,12 +255,16 @@ public final class BucketObjects {
      * Fails with {@link VersionReplacedException} if the version is gone.
      */
     public CompletableFuture<Bytes> smallBody(Bytes key, ObjectVersion version) {
-        return new ObjectDataReader(store, index, downloads, packedBodies, bucket.table()).smallBody(key, version);
+        return new ObjectDataReader(store, index, storage.downloads(), storage.packedBodies(), bucket.table())
+                .smallBody(key, version);
     }
 
     /** Runs a write with its object count and size reserved against the quotas; see {@link QuotaEnforcer#upload}. */
     <T> CompletableFuture<T> counted(int objects, long size, QuotaEnforcer.QuotaReservedWriteAction<T> storing) {
-        return quotas.upload(bucket, sender, objects, size, storing);
+        return storage.awaitRoom(bucket.id()).thenCompose(hasRoom -> {
+            S3Error.SLOW_DOWN.throwIf(!hasRoom, "Too many changes wait for the journal of the bucket's index.");
+            return storage.quotas().upload(bucket, sender, objects, size, storing);
+        });
     }
 
     /** Returns the runner of background tasks, which logs and counts their failures. */
@@ -231,7 +283,8 @@ public final class BucketObjects {
 
     BlobWriter writer(Bytes key, String storageClass, ByteSource body, @Nullable ChunkCipher cipher) {
         requireSpace(storageClass);
-        return new BlobWriter(store, index.table(), index.names(), bucket.id(), key, storageClass, body, cipher);
+        return new BlobWriter(
+                store, storage.reservations(), index.names(), bucket.id(), key, storageClass, body, cipher);
     }
 
     private CompletableFuture<ObjectVersion> insert(
@@ -242,21 +295,43 @@ public final class BucketObjects {
             boolean yields) {
         Map<String, String> attributes = draft.attributes().apply(data.md5());
         String etag = draft.etag() == null ? data.md5() : draft.etag();
-        DataLocation content = data.blob() != null
-                ? DataLocation.of(data.blob())
-                : data.size() == 0 ? DataLocation.NONE : DataLocation.INLINE;
+        BlobWriter.ReceivedBlob blob = data.blob();
+        DataLocation content =
+                blob != null ? DataLocation.of(blob.ref()) : data.size() == 0 ? DataLocation.NONE : DataLocation.INLINE;
         BucketIndex.VersionFactory factory = (order, change) -> {
-            data.adopt(change);
             ObjectVersion version = version(order, draft, attributes, data.size(), etag, content);
-            if (version.content().place() == DataLayout.INLINE) {
-                change.put(BucketIndexEntry.body(version), data.inline());
-            }
+            new RecordedVersion(version, data.inline()).addBody(change);
             return version;
         };
-        ProvisionalUpload.ReceivedBlob deferred = data.deferred();
-        return deferred == null
-                ? index.insert(key, condition, factory, yields)
-                : index.insert(key, condition, factory, yields, deferred);
+        if (blob == null) {
+            return admitSmall(draft).thenCompose(unused -> index.insert(key, condition, factory, yields, null));
+        }
+        ObjectVersion planned = plan(key, factory);
+        return blob.finish(planned)
+                .thenCompose(uncommitted -> insert(key, condition, factory, yields, planned, uncommitted));
+    }
+
+    /** Returns the version that a key gets unless another write comes first. */
+    private ObjectVersion plan(Bytes key, BucketIndex.VersionFactory factory) {
+        return factory.finish(index.names().order(""), new RowCompareAndSet(key));
+    }
+
+    private CompletableFuture<ObjectVersion> insert(
+            Bytes key,
+            Consumer<@Nullable ObjectVersion> condition,
+            BucketIndex.VersionFactory factory,
+            boolean yields,
+            ObjectVersion planned,
+            UncommittedData data) {
+        return index.insert(
+                key,
+                condition,
+                (order, change) -> {
+                    ObjectVersion version = factory.finish(order, change);
+                    return order.equals(planned.order()) ? version.modifiedAt(planned.modified()) : version;
+                },
+                yields,
+                new BucketIndex.NewData(data, origin == null ? planned.order() : ""));
     }
 
     ObjectVersion version(
@@ -284,7 +359,8 @@ public final class BucketObjects {
                 draft.storageClass(),
                 draft.acl(),
                 draft.headers(),
-                WrappedDataKey.rewrapped(attributes, ringKeys.known()), // A long upload can outlast a rotation.
+                WrappedDataKey.rewrapped(
+                        attributes, storage.ringKeys().known()), // A long upload can outlast a rotation.
                 content);
     }
 
@@ -298,7 +374,7 @@ public final class BucketObjects {
         if ((dataKey != null) != (version.attribute(ObjectAttributeNames.ENCRYPTION) != null)) {
             throw new IllegalArgumentException("encrypted data needs its key");
         }
-        return new ObjectDataReader(store, index, downloads, packedBodies, bucket.table())
+        return new ObjectDataReader(store, index, storage.downloads(), storage.packedBodies(), bucket.table())
                 .read(key, version, dataKey, from, length);
     }
 
@@ -317,12 +393,7 @@ public final class BucketObjects {
      */
     public CompletableFuture<DeleteResult> delete(
             Bytes key, @Nullable String versionId, String user, Consumer<@Nullable ObjectVersion> condition) {
-        return delete(key, versionId, user, condition, false)
-                .thenCompose(result -> result.removed == null
-                                && result.marker == null
-                                && index.table() instanceof BacktraceKeepingTable keeping
-                        ? keeping.revokeClaim(key).thenApply(x -> result)
-                        : CompletableFuture.completedFuture(result));
+        return delete(key, versionId, user, condition, false);
     }
 
     /**
@@ -345,8 +416,8 @@ public final class BucketObjects {
         NewObjectMetadata marker = new NewObjectMetadata(user, "STANDARD", 0, Bytes.EMPTY, Map.of(), Map::of);
         BucketIndex.VersionFactory draft = (order, change) ->
                 version(order, marker, Map.of(), 0, "", DataLocation.NONE).asDeleteMarker();
-        Function<Consumer<@Nullable ObjectVersion>, CompletableFuture<DeleteResult>> mark =
-                check -> index.insert(key, check, draft, yields).thenApply(version -> new DeleteResult(null, version));
+        Function<Consumer<@Nullable ObjectVersion>, CompletableFuture<DeleteResult>> mark = check ->
+                index.insert(key, check, draft, yields, null).thenApply(version -> new DeleteResult(null, version));
         return mark.apply(condition.andThen(this::requireEffect))
                 .exceptionallyCompose(FutureFailures.on(
                         RedundantDeleteMarkerException.class, () -> ifQuotasAdmit(() -> mark.apply(condition))));
@@ -367,7 +438,8 @@ public final class BucketObjects {
      * quota, omits it and still succeeds, because the key already appears deleted.
      */
     private CompletableFuture<DeleteResult> ifQuotasAdmit(Supplier<CompletableFuture<DeleteResult>> mark) {
-        return counted(1, 0, upload -> mark.get())
+        return storage.quotas()
+                .upload(bucket, sender, 1, 0, upload -> mark.get())
                 .exceptionallyCompose(
                         error -> Futures.cause(error) instanceof S3Exception e && e.error() == S3Error.QUOTA_EXCEEDED
                                 ? CompletableFuture.completedFuture(new DeleteResult(null, null))
@@ -397,7 +469,7 @@ public final class BucketObjects {
 
     /** Wraps a version's data key with the primary key, if the version exists. Events and other zones are not told. */
     public CompletableFuture<Void> rewrap(Bytes key, String versionId, KeySet keys) {
-        return index.unobserved()
+        return storage.unobservedIndex(bucket)
                 .update(key, versionId, (version, change) -> WrappedDataKey.rewrapped(version, keys))
                 .thenAccept(x -> {})
                 .exceptionallyCompose(
@@ -411,12 +483,27 @@ public final class BucketObjects {
      * has changed since it was read.
      */
     public CompletableFuture<ObjectVersion> transition(Bytes key, ObjectVersion version, String storageClass) {
-        return mover(key).transition(version, storageClass);
+        PackSlot slot = version.content().slot();
+        return slot == null
+                        || store.driver()
+                                .isSamePool(
+                                        slot.pack().place(), store.placement().place(storageClass))
+                ? mover(key).transition(index, version, storageClass)
+                // The packer takes it from the index to the other pool.
+                : smallBody(key, version)
+                        .thenCompose(body -> index.update(key, version.id(), (current, change) -> {
+                            S3Error.PRECONDITION_FAILED.throwUnless(
+                                    current.order().equals(version.order())
+                                            && current.storageClass().equals(version.storageClass()));
+                            new RecordedVersion(current, body).addBody(change);
+                            return current.moved(
+                                    storageClass, current.unpacked().content());
+                        }));
     }
 
     /** Returns a mover for one move of blobs that belong to a key. */
     public BlobMover mover(Bytes key) {
-        return new BlobMover(store, index, bucket.id(), key);
+        return new BlobMover(store, storage.unobservedIndex(bucket), bucket.id(), key);
     }
 
     public CompletableFuture<ObjectListing> list(ObjectListing.Query range) {

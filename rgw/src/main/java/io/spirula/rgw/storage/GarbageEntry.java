@@ -2,8 +2,6 @@ package io.spirula.rgw.storage;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
-import io.spirula.common.encoding.Decoder;
-import io.spirula.common.encoding.Encoder;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.TableSection;
@@ -12,78 +10,74 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A garbage collection entry: blobs that no object refers to, and the time from which they may be removed. Reads in
- * flight may need them until then.
+ * A garbage collection entry: blobs that a key no longer needs, and the time from which they may be removed. Reads in
+ * flight may need them until then. Its column is the {@linkplain BlobRef#hold hold} of its first blob. An upload
+ * commits only while its own column is free, so an entry also fences the upload of its blob.
  *
  * @param received the number of pieces that another zone has sent, if it is writing these blobs; otherwise -1
+ * @param source the {@linkplain ObjectVersion#name name} of the version that had the blobs, or {@link #PARTS}; empty if
+ *     the entry waits for no journal
  */
-public record GarbageEntry(Instant due, List<BlobRef> blobs, long received) {
-    public static final Codec<GarbageEntry> CODEC = Codec.struct(1, 1, GarbageEntry::encode, GarbageEntry::decode);
+public record GarbageEntry(Instant due, List<BlobRef> blobs, long received, String source) {
+    /** The source of the parts that no completion has used. */
+    public static final String PARTS = "parts";
 
-    public GarbageEntry(Instant due, List<BlobRef> blobs) {
-        this(due, blobs, -1);
+    /** The source of data that a repair has given up. */
+    public static final String REPAIR = "repair";
+
+    /** The start of the column of a transfer from another zone. */
+    public static final String TRANSFER = "transfer-";
+
+    /** The time after which an upload, a copy or a move can no longer commit. */
+    static final Duration LONGEST_UPLOAD = Duration.ofDays(1);
+
+    /** The time for which a fence stays. It leaves a day for a commit that a paused gateway was about to send. */
+    private static final Duration FENCE = Duration.ofDays(3);
+
+    /** Release 0.2 must not read the entries, because it would remove shared blobs. */
+    public static final Codec<GarbageEntry> CODEC = Codec.struct(
+            2,
+            2,
+            (entry, out) -> out.time(entry.due)
+                    .list(entry.blobs, BlobRef.CODEC::encode)
+                    .u64(entry.received)
+                    .string(entry.source),
+            (in, version) -> new GarbageEntry(
+                    in.time(), in.list(BlobRef.CODEC::decode), in.u64(), version < 2 ? "" : in.string()));
+
+    public GarbageEntry(Instant due, List<BlobRef> blobs, String source) {
+        this(due, blobs, -1, source);
+    }
+
+    /** Returns the entry that keeps the upload or the copy of some data from committing. */
+    public static GarbageEntry fence(BlobRef data, Instant now) {
+        return new GarbageEntry(now.plus(FENCE), List.of(data), "");
     }
 
     public static CellAddress cell(String name) {
         return new CellAddress(TableSection.GARBAGE, Bytes.of(name));
     }
 
-    /** Returns whether this entry, stored in a cell, belongs to an upload or a transfer, and not to deleted data. */
-    public boolean isOfUpload(CellAddress cell) {
-        return received >= 0
-                || blobs.size() == 1 && cell.equals(cell(blobs.getFirst().id()));
+    CellAddress cell() {
+        return cell(blobs.getFirst().hold());
+    }
+
+    /** Adds this entry to a change, unless it has no blobs. */
+    public RowCompareAndSet addTo(RowCompareAndSet change) {
+        return blobs.isEmpty() ? change : change.put(cell(), CODEC.toBytes(this));
+    }
+
+    /** Returns this entry with another time. A transfer cannot go on with it. */
+    public GarbageEntry canceled(Instant other) {
+        return new GarbageEntry(other, blobs, source);
     }
 
     /**
-     * The garbage collection entry that is stored before an upload writes its data, so that a failed upload leaks
-     * nothing. The bucket index update that creates the object removes the entry.
+     * Returns whether this entry, stored in a cell, belongs to an upload, a move or a transfer, and not to deleted
+     * data.
      */
-    record PreUploadGcEntry(CellAddress cell, Bytes listed) {
-        /** The time after which the blob of an unfinished upload is garbage collected, which fails the upload. */
-        private static final Duration LONGEST_UPLOAD = Duration.ofDays(1);
-
-        static PreUploadGcEntry of(BlobRef blob, Instant now) {
-            return new PreUploadGcEntry(
-                    GarbageEntry.cell(blob.id()),
-                    CODEC.toBytes(new GarbageEntry(now.plus(LONGEST_UPLOAD), List.of(blob))));
-        }
-
-        boolean isDue(Instant now) {
-            return !CODEC.fromBytes(listed).due().isAfter(now);
-        }
-
-        /**
-         * Returns the bucket index update that stores this garbage collection entry. The update must be durable before
-         * the upload writes any data.
-         */
-        RowCompareAndSet announce(Bytes key) {
-            return new RowCompareAndSet(key).put(cell, listed);
-        }
-
-        /**
-         * Adds the removal of this garbage collection entry to the bucket index update that creates the object. That
-         * update then fails if the uploaded data has already been collected.
-         */
-        void adopt(RowCompareAndSet change) {
-            change.remove(cell, listed);
-        }
-
-        /**
-         * Returns the bucket index update that gives up the upload: it makes this garbage collection entry due, so that
-         * no object can use the data any more. The update fails if an object already uses the data.
-         */
-        RowCompareAndSet withdraw(Bytes key) {
-            GarbageEntry due =
-                    new GarbageEntry(Instant.EPOCH, CODEC.fromBytes(listed).blobs());
-            return new RowCompareAndSet(key).replace(cell, listed, CODEC.toBytes(due));
-        }
-    }
-
-    private void encode(Encoder out) {
-        out.time(due).list(blobs, BlobRef.CODEC::encode).u64(received);
-    }
-
-    private static GarbageEntry decode(Decoder in, int version) {
-        return new GarbageEntry(in.time(), in.list(BlobRef.CODEC::decode), in.u64());
+    public boolean isOfUpload(CellAddress cell) {
+        return source.isEmpty()
+                && (cell.column().startsWith(Bytes.of(TRANSFER)) || blobs.size() == 1 && cell.equals(cell()));
     }
 }

@@ -22,7 +22,7 @@ public record IdGenerator(Clock clock, RandomGenerator random) {
     }
 
     /** Returns the id of a new blob of a bucket. */
-    String blob(String bucketId) {
+    public String blob(String bucketId) {
         return BlobOwner.idPrefix(bucketId) + unique();
     }
 
@@ -61,34 +61,11 @@ public record IdGenerator(Clock clock, RandomGenerator random) {
     }
 
     /** Returns the time from which garbage collection counts. */
-    Instant steadyNow() {
+    public Instant steadyNow() {
         return clock.steadyNow();
     }
 
     private static String hex(long value) {
         return HexFormat.of().toHexDigits(value);
-    }
-
-    /** Returns a generator whose time of day stays the current one. */
-    IdGenerator frozen() {
-        Instant now = now();
-        Instant steady = steadyNow();
-        Clock stopped = new Clock() {
-            @Override
-            public Instant now() {
-                return now;
-            }
-
-            @Override
-            public Instant steadyNow() {
-                return steady;
-            }
-
-            @Override
-            public long nanoTime() {
-                return clock.nanoTime();
-            }
-        };
-        return new IdGenerator(stopped, random);
     }
 }

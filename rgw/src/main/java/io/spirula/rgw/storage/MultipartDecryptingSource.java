@@ -68,7 +68,7 @@ final class MultipartDecryptingSource implements ByteSource {
                 return new DecryptedRange(
                         dataKey.cipher(part.salt()),
                         store.driver().buffers(),
-                        (sealedFrom, size) -> new BlobReader(store, List.of(part.blob()), sealedFrom, size),
+                        (sealedFrom, size) -> new BlobReader(store, part.blobs(), sealedFrom, size),
                         part.size(),
                         from,
                         length);

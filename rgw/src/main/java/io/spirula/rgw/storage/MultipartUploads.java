@@ -1,6 +1,7 @@
 package io.spirula.rgw.storage;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
@@ -8,17 +9,21 @@ import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.AttemptOutcome;
 import io.spirula.common.stream.ByteSource;
 import io.spirula.common.stream.LoopStep;
+import io.spirula.rgw.checksum.ChecksumAlgorithm;
+import io.spirula.rgw.checksum.RunningChecksum;
 import io.spirula.rgw.crypt.ChunkCipher;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.keyring.KeySet;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.storage.ObjectVersion.DataLocation;
+import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.SectionScanner;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.stream.BufferRetention;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,11 +31,15 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +53,9 @@ public final class MultipartUploads {
 
     /** The length of the random part of an upload's ID. */
     private static final int RANDOM_DIGITS = 24;
+
+    /** The most shared ranges in the first part. Later parts may have fewer, which bounds the size of their list. */
+    private static final int RANGES_OF_FIRST_PART = 1024;
 
     private final BucketObjects objects;
     private final String bucketId;
@@ -144,10 +156,16 @@ public final class MultipartUploads {
         String salt = names.unique();
         ChunkCipher cipher = dataKey == null ? null : dataKey.cipher(salt);
         Function<BlobWriter.WriteResult, CompletableFuture<UploadedPart>> use = data -> {
-            BlobRef blob = requireNonNull(data.blob());
+            BlobWriter.ReceivedBlob blob = requireNonNull(data.blob());
             UploadedPart part = new UploadedPart(
-                    number, blob, data.size(), salt, data.md5(), names.now(), checksums.apply(data.md5()));
-            return insert(key, upload, part, data);
+                    number,
+                    List.of(blob.ref()),
+                    data.size(),
+                    salt,
+                    data.md5(),
+                    names.now(),
+                    checksums.apply(data.md5()));
+            return blob.finish(null).thenCompose(uncommitted -> insert(key, upload, part, uncommitted));
         };
         return objects.counted(
                 0,
@@ -156,24 +174,78 @@ public final class MultipartUploads {
                         .write(expectedLength, -1, use));
     }
 
+    /** The MD5 in hexadecimal digits and the checksums of a part. */
+    public record PartSums(String md5, Map<String, String> checksums) {}
+
+    /**
+     * Stores one part that shares a range of an unencrypted version, like {@link BucketObjects#putShared}. A short
+     * range is not shared, because it would keep whole pieces for which no quota counts.
+     *
+     * @param sums returns the sums of the range, for which it may have to be read
+     */
+    public CompletableFuture<Optional<UploadedPart>> putSharedPart(
+            Bytes key,
+            MultipartUpload upload,
+            int number,
+            RecordedVersion source,
+            long from,
+            long length,
+            Supplier<CompletableFuture<PartSums>> sums) {
+        List<BlobRef> ranges = BlobRef.slice(SharedData.withShares(source.blobs()), from, length);
+        if (length < Math.min(BlobStore.PIECE_BYTES, source.version().size())
+                || ranges.size() > Math.max(2, RANGES_OF_FIRST_PART / number)) {
+            return completedFuture(Optional.empty());
+        }
+        SharedCopy shared = objects.share(ranges);
+        return objects.ifShared(
+                shared,
+                upload.storageClass(),
+                () -> objects.counted(
+                        0,
+                        length,
+                        counted -> sums.get().thenCompose(found -> {
+                            UploadedPart part = new UploadedPart(
+                                    number, shared.blobs(), length, "", found.md5, names.now(), found.checksums);
+                            return shared.commit(
+                                    bucketId, key, null, uncommitted -> insert(key, upload, part, uncommitted));
+                        })));
+    }
+
+    /** Reads a stream to its end, and returns its MD5 in hexadecimal digits. */
+    public CompletableFuture<String> md5Of(ByteSource body) {
+        RunningChecksum md5 = ChecksumAlgorithm.MD5.start();
+        return AsyncLoop.whileTrue(() -> body.next()
+                        .thenCompose(data -> data.isEmpty()
+                                ? completedFuture(false)
+                                : BufferRetention.during(
+                                                data, () -> objects.workers().run(() -> md5.update(data)))
+                                        .thenApply(x -> true)))
+                .thenApply(x -> md5.value().hex());
+    }
+
     /** Adds a part to an upload, in place of an earlier one with its number. */
     private CompletableFuture<UploadedPart> insert(
-            Bytes key, MultipartUpload upload, UploadedPart part, BlobWriter.WriteResult data) {
+            Bytes key, MultipartUpload upload, UploadedPart part, UncommittedData data) {
         CellAddress cell = partCell(upload.id(), part.number());
-        return BucketIndex.repeat(attempt -> table.read(key, List.of(cell, cell(upload.id())))
+        Bytes value = UploadedPart.CODEC.toBytes(part);
+        return BucketIndex.repeat(attempt -> table.read(key, List.of(cell, cell(upload.id()), data.fence()))
                 .thenCompose(cells -> {
                     Bytes replaced = cells.get(cell);
+                    if (Objects.equals(value, replaced) || data.wasReleased(cells.get(data.fence()))) {
+                        return completedFuture(
+                                AttemptOutcome.done(part)); // An earlier attempt has only seemed to fail.
+                    }
                     // A rotation may have rewrapped the upload's key.
                     Bytes present = cells.getOrDefault(cell(upload.id()), MultipartUpload.CODEC.toBytes(upload));
                     RowCompareAndSet change = new RowCompareAndSet(key)
                             .expect(cell(upload.id()), present)
-                            .replace(cell, replaced, UploadedPart.CODEC.toBytes(part));
+                            .replace(cell, replaced, value);
                     data.adopt(change);
                     change.add(BucketIndex.PARTS, Quota.rounded(part.size()));
                     if (replaced != null) {
                         UploadedPart old = UploadedPart.CODEC.fromBytes(replaced);
                         change.add(BucketIndex.PARTS, -Quota.rounded(old.size()));
-                        index.discard(List.of(old.blob()), change);
+                        index.discard(old.blobs(), GarbageEntry.PARTS, change);
                     }
                     return commit(change, upload, part);
                 }));
@@ -330,10 +402,10 @@ public final class MultipartUploads {
             change.expect(cell, UploadedPart.CODEC.toBytes(part)).remove(cell);
             change.add(BucketIndex.PARTS, -Quota.rounded(part.size()));
             if (!used.contains(part.number())) {
-                unused.add(part.blob());
+                unused.addAll(part.blobs());
             }
         }
-        index.discard(unused, change);
+        index.discard(unused, GarbageEntry.PARTS, change);
     }
 
     /**
@@ -356,8 +428,13 @@ public final class MultipartUploads {
             MultipartUpload upload,
             Function<Map<Integer, UploadedPart>, ObjectToAssemble> assemble,
             Consumer<@Nullable ObjectVersion> condition) {
+        // The source of shared parts may be deleted next, and their references cannot restore the object.
+        AtomicBoolean sharesData = new AtomicBoolean();
         CompletableFuture<ObjectVersion> completed = BucketIndex.repeat(number -> parts(key, upload.id(), 0, MAX_PARTS)
-                .thenCombine(present(key, upload, number), (page, present) -> draft(present, page.parts(), assemble))
+                .thenCombine(present(key, upload, number), (page, present) -> {
+                    sharesData.set(UploadedPart.blobsOf(page.parts()).stream().anyMatch(blob -> blob.share() != null));
+                    return draft(present, page.parts(), assemble);
+                })
                 .thenCompose(draft -> objects.counted(0, 0, counted -> index.tryInsert(key, condition, draft, number)))
                 // Another completion removes the parts and replaces the version, which must not look like a bad
                 // request.
@@ -368,6 +445,7 @@ public final class MultipartUploads {
         // The object exists, so the request succeeds even if late parts are left to the garbage collector.
         return completed.thenCompose(version -> objects.background()
                 .run("remove the late parts of a completed upload", () -> removeLateParts(key, upload))
+                .thenCompose(x -> sharesData.get() ? objects.journalNow(key, version) : CompletableFuture.allOf())
                 .thenApply(x -> version));
     }
 

@@ -125,7 +125,7 @@ record ObjectDataReader(
             }
             start += part.size();
         }
-        List<BlobRef> blobs = parts.stream().map(UploadedPart::blob).toList();
+        List<BlobRef> blobs = UploadedPart.blobsOf(parts);
         ByteSource source = dataKey == null
                 ? new BlobReader(store, blobs, skip, length)
                 : new MultipartDecryptingSource(store, parts, dataKey, skip, length);

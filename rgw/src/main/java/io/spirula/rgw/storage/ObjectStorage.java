@@ -1,13 +1,10 @@
 package io.spirula.rgw.storage;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.spirula.common.stream.ReactorLink;
-import io.spirula.rgw.backtrace.BacktraceKeepingTable;
-import io.spirula.rgw.backtrace.BacktraceStore;
-import io.spirula.rgw.backtrace.ClaimRevokingTable;
-import io.spirula.rgw.pack.PackNotingTable;
-import io.spirula.rgw.pack.PackStore;
+import io.spirula.rgw.keyring.KeySetStore;
 import io.spirula.rgw.pack.PackedBodyCache;
-import io.spirula.rgw.pack.SlotBacktraces;
 import io.spirula.rgw.store.ActiveDownloads;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.RowUpdateQueues;
@@ -16,14 +13,14 @@ import io.spirula.rgw.store.ThrottledTable;
 import io.spirula.rgw.stream.UserThrottle;
 import io.spirula.rgw.stream.WorkerPool;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The contents of all buckets, as one reactor sees them: the indexes, and the data in the pools. It opens a bucket's
- * objects so that each change keeps its backtraces and its notes for packs, and reaches the observer and the other
- * zones.
+ * objects so that each change passes through its commit steps.
  */
 public final class ObjectStorage {
     /** The largest part, and the largest object that is not uploaded in parts. */
@@ -35,7 +32,11 @@ public final class ObjectStorage {
     private final IdGenerator ids;
     private final QuotaEnforcer quotas;
     private final Duration garbageDelay;
-    private final Optional<BacktraceStore> backtraces;
+    private final BlobReservations reservations;
+
+    /** Empty for a driver whose indexes need no journal. */
+    private final Optional<JournalBacklog> backlog;
+
     private final RowUpdateQueues queues;
     private final ActiveDownloads downloads;
     private final PackedBodyCache packedBodies;
@@ -61,13 +62,15 @@ public final class ObjectStorage {
         this.ids = ids;
         this.quotas = quotas;
         this.garbageDelay = garbageDelay;
-        this.backtraces = store.repair()
-                .map(driver -> new BacktraceStore(
-                        driver,
-                        new SlotBacktraces(new PackStore(store), BucketIndexEntry.SMALL_VERSIONS),
-                        BucketIndexEntry.FORMAT,
+        this.reservations = new BlobReservations(store, ids, data.background(), this::startJournal);
+        this.backlog = store.repair()
+                .map(driver -> new JournalBacklog(
+                        this::journal,
+                        driver.reactor(),
                         ids.clock(),
-                        ids::unique));
+                        data.background(),
+                        main == null ? null : main.backlog.orElseThrow(),
+                        toMain));
         this.queues = main == null ? new RowUpdateQueues() : main.queues.through(toMain);
         this.downloads = main == null ? new ActiveDownloads(ids.clock()) : main.downloads;
         this.packedBodies = main == null ? new PackedBodyCache(ids.clock()) : main.packedBodies;
@@ -95,53 +98,117 @@ public final class ObjectStorage {
     /** Returns the objects of a bucket for one request, whose store calls pass through a user's throttle. */
     public BucketObjects objects(
             Bucket bucket, NotificationEventCause cause, @Nullable User sender, UserThrottle throttle) {
-        ObjectChangeObserver currentObserver = observer;
+        ObjectChangeObserver events = observer;
         MultisiteCallbacks zones = metadata.multisite().callbacks();
+        CommitSteps steps = steps(bucket.id())
+                .and(change -> CommitStep.FollowUp.of(
+                        events.observe(bucket, cause, change.kind(), change.key(), change.version(), change.row())))
+                .and(change -> {
+                    zones.markForTarget(ids, bucket, change.kind(), change.version(), change.row());
+                    MultisiteCallbacks.SyncLogWriter log = zones.journal(bucket);
+                    return log == null
+                            ? CommitStep.FollowUp.NONE
+                            : CommitStep.FollowUp.of(log.record(change.kind(), change.version(), change.row()));
+                });
         BucketIndex index = new BucketIndex(
-                withUpkeep(bucket.id(), new ThrottledTable(store.table(bucket.table()), throttle)),
+                new ThrottledTable(index(bucket), throttle),
                 queues.ofTable(bucket.id()),
                 ids,
                 garbageDelay,
-                (kind, key, version, change) -> {
-                    zones.markForTarget(ids, bucket, kind, version, change);
-                    return currentObserver.observe(bucket, cause, kind, key, version, change);
-                },
+                steps,
                 () -> zones.journal(bucket),
                 CompletableFuture::allOf);
-        return new BucketObjects(
-                data.of(throttle, sender == null),
-                bucket,
-                index,
-                quotas,
-                downloads,
-                packedBodies,
-                packAdmission::awaitRoom,
-                metadata.keyRing().store(),
-                sender);
+        return new BucketObjects(this, data.of(throttle, sender == null), bucket, index, sender);
     }
 
     /**
-     * Returns the table of a bucket's index. All changes of object versions must use it, because it keeps backtraces
-     * and the notes for packs.
+     * Returns the steps of every change of a bucket's versions: quota, garbage, and protection of the index. Requests
+     * add events and replication.
      */
-    public Table index(Bucket bucket) {
-        return withUpkeep(bucket.id(), store.table(bucket.table()));
+    public CommitSteps steps(String bucketId) {
+        CommitSteps steps =
+                new CommitSteps(List.of(CommitSteps::countUsage, CommitSteps.listGarbage(ids, garbageDelay)));
+        return backlog.map(journal -> steps.and(new JournalStep(bucketId, ids, journal, packAdmission)))
+                .orElse(steps);
     }
 
-    private Table withUpkeep(String bucketId, Table index) {
-        if (backtraces.isEmpty()) {
-            return index;
-        }
-        Table noting = new PackNotingTable(
-                index,
-                store,
-                BucketIndexEntry.SMALL_VERSIONS,
-                ids.clock(),
-                ids.random(),
-                bucketId,
-                packAdmission::intake);
-        return new BacktraceKeepingTable(
-                new ClaimRevokingTable(noting, backtraces.get().driver()), backtraces.get(), data.background());
+    /** Returns the steps of a move into a pack, whose caller journals the versions of the whole pack at once. */
+    public CommitSteps stepsOfPacking() {
+        return new CommitSteps(List.of(CommitSteps.listGarbage(ids, garbageDelay), change -> {
+            new VersionName(change.key(), change.version().name())
+                    .mark(change.row().evenIfSealed().oneOfMany(), ids);
+            return CommitStep.FollowUp.NONE;
+        }));
+    }
+
+    /** Returns a view of an index whose changes cause no events and no entries in the sync log. */
+    BucketIndex unobservedIndex(Bucket bucket) {
+        return new BucketIndex(
+                index(bucket),
+                queues.ofTable(bucket.id()),
+                ids,
+                garbageDelay,
+                steps(bucket.id()),
+                () -> null,
+                CompletableFuture::allOf);
+    }
+
+    public BucketJournal journal(String bucketId) {
+        return new BucketJournal(store, pools, ids, reservations, bucketId);
+    }
+
+    /** A rebuild restores only the uploads that are younger than the bucket's journal. */
+    private void startJournal(String bucketId) {
+        BucketJournal journal = journal(bucketId);
+        backlog.ifPresent(unused -> data.background()
+                .start(
+                        "create the journal of a bucket index",
+                        () -> journal.current().thenCompose(journal::open)));
+    }
+
+    /** Makes sure that a bucket's journal has the present states of some versions. */
+    public CompletableFuture<Void> journalNow(String bucketId, List<VersionName> versions) {
+        return backlog.map(journal -> journal.flush(
+                        bucketId,
+                        versions.stream()
+                                .map(name -> new BucketJournal.Update(name, null))
+                                .toList()))
+                .orElseGet(CompletableFuture::allOf);
+    }
+
+    /** Journals the changes that wait in this gateway. */
+    public CompletableFuture<Void> drainBacklog() {
+        return backlog.map(JournalBacklog::drain).orElseGet(CompletableFuture::allOf);
+    }
+
+    CompletableFuture<Boolean> awaitRoom(String bucketId) {
+        return backlog.map(journal -> journal.awaitRoom(bucketId)).orElseGet(() -> completedFuture(true));
+    }
+
+    /** Returns the changes that wait for their journals, if the driver's indexes have any. */
+    public Optional<JournalBacklog> backlog() {
+        return backlog;
+    }
+
+    public BlobReservations reservations() {
+        return reservations;
+    }
+
+    QuotaEnforcer quotas() {
+        return quotas;
+    }
+
+    ActiveDownloads downloads() {
+        return downloads;
+    }
+
+    KeySetStore ringKeys() {
+        return metadata.keyRing().store();
+    }
+
+    /** Returns the table of a bucket's index. All changes of its versions must pass through the {@link #steps}. */
+    public Table index(Bucket bucket) {
+        return store.table(bucket.table());
     }
 
     /**
@@ -158,17 +225,12 @@ public final class ObjectStorage {
     }
 
     public GarbageCollector garbageCollector() {
-        return new GarbageCollector(store, metadata.buckets(), downloads, ids.clock(), garbageDelay);
+        return new GarbageCollector(this, metadata.buckets(), ids);
     }
 
     /** Returns the time for which the data of replaced and deleted objects stays. */
     public Duration garbageDelay() {
         return garbageDelay;
-    }
-
-    /** Returns the backtraces of blobs, if the storage driver keeps them. */
-    public Optional<BacktraceStore> backtraces() {
-        return backtraces;
     }
 
     public GatewayStore store() {

@@ -70,11 +70,15 @@ public record ObjectVersion(
             @Nullable PackSlot slot,
             @Nullable Bytes body) {
         public static final DataLocation NONE = new DataLocation(DataLayout.NONE, null, null, null);
-        static final DataLocation INLINE = new DataLocation(DataLayout.INLINE, null, null, null);
+        public static final DataLocation INLINE = new DataLocation(DataLayout.INLINE, null, null, null);
         static final DataLocation PARTS = new DataLocation(DataLayout.PARTS, null, null, null);
 
         public static DataLocation of(BlobRef blob) {
             return new DataLocation(DataLayout.BLOB, blob, null, null);
+        }
+
+        DataLocation withoutBody() {
+            return new DataLocation(place, blob, slot, null);
         }
     }
 
@@ -149,6 +153,11 @@ public record ObjectVersion(
         return isNull ? "null" : attributes.getOrDefault(ObjectAttributeNames.VERSION_ID, order);
     }
 
+    /** Returns the version's name in marks and in the journal. All null versions of a key have the same one. */
+    public String name() {
+        return isNull ? "null" : order;
+    }
+
     /** Returns whether an import has copied this version from another server. */
     public boolean isImported() {
         return attributes.containsKey(ObjectAttributeNames.IMPORTED);
@@ -171,6 +180,18 @@ public record ObjectVersion(
                 || attribute(ObjectAttributeNames.EVENT_HOLD) != null;
     }
 
+    /** Returns the attributes of the version's retention and holds. */
+    public Map<String, String> locks() {
+        Map<String, String> locks = new TreeMap<>(attributes);
+        locks.keySet()
+                .retainAll(List.of(
+                        ObjectAttributeNames.RETENTION_MODE,
+                        ObjectAttributeNames.RETAIN_UNTIL,
+                        ObjectAttributeNames.LEGAL_HOLD,
+                        ObjectAttributeNames.EVENT_HOLD));
+        return locks;
+    }
+
     /** Returns the version's tags in the order of their keys. */
     public SortedMap<String, String> tags() {
         SortedMap<String, String> tags = new TreeMap<>();
@@ -185,6 +206,11 @@ public record ObjectVersion(
         Map<String, String> changed = new TreeMap<>(attributes);
         changed.compute(name, (key, old) -> value);
         return with(owner, storageClass, acl, changed, content);
+    }
+
+    ObjectVersion modifiedAt(Instant time) {
+        return new ObjectVersion(
+                order, isNull, deleteMarker, time, size, etag, owner, storageClass, acl, headers, attributes, content);
     }
 
     ObjectVersion asDeleteMarker() {
@@ -210,6 +236,20 @@ public record ObjectVersion(
     /** Returns whether this is an object without blobs of its own, which is in a pack or belongs in one. */
     public boolean isSmall() {
         return !deleteMarker && content.place != DataLayout.BLOB && content.place != DataLayout.PARTS;
+    }
+
+    /** Returns whether this is a small object that is not in a pack. */
+    public boolean isUnpacked() {
+        return isSmall() && content.slot == null;
+    }
+
+    /** Returns this version as other zones get it. Each zone has its own packs, and shares its own blobs. */
+    public ObjectVersion forOtherZones() {
+        BlobRef blob = content.blob;
+        return (blob == null
+                        ? unpacked()
+                        : moved(storageClass, DataLocation.of(BlobRef.joined(blob.place(), blob.id(), List.of(blob)))))
+                .withoutMoveMark();
     }
 
     /** Returns this version with its data in a pack. */

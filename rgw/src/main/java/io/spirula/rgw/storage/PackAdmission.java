@@ -1,7 +1,6 @@
 package io.spirula.rgw.storage;
 
 import io.spirula.common.stream.ReactorLink;
-import io.spirula.rgw.pack.PackIntake;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

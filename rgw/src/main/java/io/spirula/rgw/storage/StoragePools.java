@@ -36,6 +36,11 @@ public final class StoragePools {
         return lease.current();
     }
 
+    /** Returns the pools of the storage classes as they were a few seconds ago at most. */
+    CompletableFuture<StorageClassPlacement> recent() {
+        return lease.recent();
+    }
+
     /** Reads the pools of the storage classes again, for all reactors. */
     public CompletableFuture<StorageClassPlacement> refresh() {
         return lease.renew();

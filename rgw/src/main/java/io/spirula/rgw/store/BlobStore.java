@@ -1,6 +1,8 @@
 package io.spirula.rgw.store;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.PooledBuffer;
+import io.spirula.common.stream.FutureFailures;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -22,10 +24,7 @@ public interface BlobStore {
      */
     CompletableFuture<Void> write(String id, long index, Bytes data);
 
-    /**
-     * Writes one piece together with attributes. Only a driver with {@link GatewayStore#repair} keeps them. The
-     * attributes of the first piece are those of the blob.
-     */
+    /** Writes one piece together with attributes. Only a driver with {@link GatewayStore#repair} keeps them. */
     default CompletableFuture<Void> write(String id, long index, Bytes data, Map<String, Bytes> attributes) {
         return write(id, index, data);
     }
@@ -37,6 +36,16 @@ public interface BlobStore {
      */
     CompletableFuture<Bytes> read(String id, long index, int offset, int length);
 
-    /** Removes a blob's first {@code pieces} pieces. Succeeds if some or all of them do not exist. */
-    CompletableFuture<Void> remove(String id, long pieces);
+    /** Removes the pieces from {@code first} on and before {@code end}. Succeeds if some or all do not exist. */
+    CompletableFuture<Void> remove(String id, long first, long end);
+
+    /** Returns whether a piece exists. */
+    default CompletableFuture<Boolean> exists(String id, long index) {
+        return read(id, index, 0, 1)
+                .thenApply(first -> {
+                    PooledBuffer.discard(first);
+                    return true;
+                })
+                .exceptionallyCompose(FutureFailures.orElse(StoreException.TableOrBlobNotFound.class, false));
+    }
 }

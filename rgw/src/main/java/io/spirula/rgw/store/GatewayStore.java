@@ -1,7 +1,10 @@
 package io.spirula.rgw.store;
 
+import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.types.Uuid;
+import io.spirula.rgw.stream.BufferRetention;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -47,6 +50,23 @@ public interface GatewayStore extends AutoCloseable {
 
     /** Returns the blob store of a placement target, such as STANDARD; see {@link StorageClassPlacement}. */
     BlobStore blobs(String place);
+
+    /** Writes one piece of a blob with attributes. Those of the first piece are the blob's {@link #attributes}. */
+    default CompletableFuture<Void> writePiece(
+            String place, String id, long index, Bytes data, Map<String, Bytes> attributes) {
+        return index > 0 || repair().isPresent()
+                ? blobs(place).write(id, index, data, attributes)
+                : BufferRetention.during(
+                        data,
+                        () -> new TableBlobAttributes(this)
+                                .create(id, attributes)
+                                .thenCompose(x -> blobs(place).write(id, index, data)));
+    }
+
+    /** Returns the attributes of the blobs. */
+    default BlobAttributes attributes() {
+        return repair().<BlobAttributes>map(driver -> driver).orElseGet(() -> new TableBlobAttributes(this));
+    }
 
     /**
      * Returns the buffers outside the heap in which uploads collect their pieces. A driver that keeps them has none.

@@ -1,6 +1,8 @@
 package io.spirula.rgw.store;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.store.Table.Entry;
+import io.spirula.rgw.store.Table.Page;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -207,8 +209,8 @@ public final class MemoryStore implements GatewayStore {
         }
 
         @Override
-        public CompletableFuture<Void> remove(String id, long count) {
-            for (long index = 0; index < count; index++) {
+        public CompletableFuture<Void> remove(String id, long first, long end) {
+            for (long index = first; index < end; index++) {
                 pieces.remove(new BlobPieceKey(id, index));
             }
             return CompletableFuture.allOf();

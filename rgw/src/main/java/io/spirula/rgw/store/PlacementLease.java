@@ -64,12 +64,17 @@ public final class PlacementLease {
         return last.placement;
     }
 
-    /** Returns whether data that is in a pool now may be used. Reads the store only if the lease has expired. */
-    public CompletableFuture<Boolean> isOpen(String pool) {
+    /** Returns a placement that is younger than {@link #DURATION}. Reads the store only if the lease has expired. */
+    public CompletableFuture<StorageClassPlacement> recent() {
         Reading known = shared.last;
-        boolean isValid = clock.nanoTime() - known.startNanos < DURATION.toNanos();
-        return (isValid ? CompletableFuture.completedFuture(known.placement) : renew())
-                .thenApply(placement -> !placement.isClosed(pool));
+        return clock.nanoTime() - known.startNanos < DURATION.toNanos()
+                ? CompletableFuture.completedFuture(known.placement)
+                : renew();
+    }
+
+    /** Returns whether data that is in a pool now may be used. */
+    public CompletableFuture<Boolean> isOpen(String pool) {
+        return recent().thenApply(placement -> !placement.isClosed(pool));
     }
 
     /** Fails with a {@link StoreException} unless a pool {@link #isOpen}. */

@@ -18,6 +18,7 @@ public final class RowCompareAndSet {
     private final Map<String, Long> counters = new TreeMap<>();
     private final Map<CellAddress, Integer> removedBytes = new LinkedHashMap<>();
     private boolean ignoresSeal;
+    private boolean isOneOfMany;
 
     public RowCompareAndSet(Bytes row) {
         this.row = row;
@@ -86,6 +87,16 @@ public final class RowCompareAndSet {
     public RowCompareAndSet evenIfSealed() {
         ignoresSeal = true;
         return this;
+    }
+
+    /** Lets the driver wait for the further changes that the caller's task commits, to write them together. */
+    public RowCompareAndSet oneOfMany() {
+        isOneOfMany = true;
+        return this;
+    }
+
+    public boolean isOneOfMany() {
+        return isOneOfMany;
     }
 
     /** Returns whether a sealed table refuses this change. */

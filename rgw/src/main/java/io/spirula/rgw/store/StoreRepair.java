@@ -1,7 +1,7 @@
 package io.spirula.rgw.store;
 
 import io.spirula.common.encoding.Bytes;
-import java.util.Collection;
+import io.spirula.common.env.Reactor;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,10 +12,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a storage driver that finds and replaces lost shards of tables, and that keeps attributes with blobs,
- * from which the entries of a lost shard can be rebuilt.
+ * The part of a storage driver that finds and replaces lost shards of tables, and that has the means for the journals
+ * from which their entries are rebuilt.
  */
-public interface StoreRepair {
+public interface StoreRepair extends BlobAttributes {
     /** The kinds of damage of a shard. */
     enum DamageKind {
         /** The shard does not exist. */
@@ -65,11 +65,28 @@ public interface StoreRepair {
             List<String> ids, int examined, @Nullable Bytes next) {}
 
     /**
-     * An atomic change of a blob's attributes.
+     * The rows of one shard.
      *
-     * @param expected the preconditions; an empty value stands for a missing attribute
+     * @param to the first row after them; null for the end of the table
      */
-    record AttributeChange(Map<String, Bytes> expected, Map<String, Bytes> values, Collection<String> removed) {}
+    record RowRange(Bytes from, @Nullable Bytes to) {
+        public static final RowRange ALL = new RowRange(Bytes.EMPTY, null);
+
+        /** Returns the range from one row to another, including both. */
+        public static RowRange of(Bytes first, Bytes last) {
+            return new RowRange(first, Bytes.concat(List.of(last, Bytes.zeros(1))));
+        }
+
+        public boolean endsBefore(Bytes row) {
+            return to != null && row.compareTo(to) >= 0;
+        }
+    }
+
+    /** Returns the reactor on which the driver's futures complete. */
+    Reactor reactor();
+
+    /** Returns the range of the shard that has a row. */
+    CompletableFuture<RowRange> shardOf(String table, Bytes row);
 
     /**
      * Returns whether a table that should exist has a damaged shard.
@@ -146,11 +163,16 @@ public interface StoreRepair {
      */
     CompletableFuture<BlobPage> listBlobs(String place, String prefix, Bytes cursor);
 
-    /** Returns the attributes of a blob, or an empty map if the blob does not exist. */
-    CompletableFuture<Map<String, Bytes>> attributes(String place, String id);
+    /** Returns the attributes that were written with one piece, or an empty map if it does not exist. */
+    CompletableFuture<Map<String, Bytes>> attributes(String place, String id, long index);
 
-    /** Changes the attributes of a blob. Returns false if a precondition does not hold or the blob does not exist. */
-    CompletableFuture<Boolean> changeAttributes(String place, String id, AttributeChange change);
+    @Override
+    default CompletableFuture<Map<String, Bytes>> attributes(String place, String id) {
+        return attributes(place, id, 0);
+    }
+
+    /** Writes a blob's first piece with its attributes. Returns false, and changes nothing, if it exists. */
+    CompletableFuture<Boolean> createPiece(String place, String id, Bytes data, Map<String, Bytes> attributes);
 
     /**
      * Changes attributes like {@link #changeAttributes}, and atomically replaces the blob's first piece. A full pool

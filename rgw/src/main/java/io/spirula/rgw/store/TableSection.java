@@ -20,8 +20,8 @@ public enum TableSection {
      * multipart objects.
      */
     BODY('b'),
-    /** Notes about small versions that are not packed yet, and about packs whose versions have changed. */
-    PACK_NOTE('n'),
+    /** The marks of the versions whose last change is not in the bucket's journal yet. */
+    MARK('n'),
     /** The packs that await a check or a compaction. Their rows sort after all keys of objects. */
     PACK_QUEUE('k'),
     /** Multipart uploads in progress. */
@@ -29,13 +29,20 @@ public enum TableSection {
     /** The parts of multipart uploads. */
     PART('p'),
     /**
-     * Garbage collection entries: blobs that no object refers to (yet), with the time from which they may be removed.
+     * Garbage collection entries: blobs that no object refers to (yet), or whose uploads must not commit, with the time
+     * from which they may be removed.
      */
     GARBAGE('g'),
     /** Blobs that the rebuild of a bucket index has found but not restored, by blob id. They await a decision. */
     DOUBTFUL('f'),
-    /** The upload of an object whose backtrace may record a version that has not been committed. */
+    /** Leftovers of uploads that a gateway of release 0.2 did not finish. */
     UPLOAD_CLAIM('w'),
+
+    /** The ranges of blob ids that uploads may be using. */
+    RESERVATION('R'),
+
+    /** The attributes of a blob, in a driver that cannot keep them with its data. */
+    ATTRIBUTES('a'),
     /** Multisite tombstones of deleted versions, by version id. They keep other zones from bringing a version back. */
     REMOVED('r'),
     /** The sync log: changes of versions that other zones or a replication target have not acknowledged yet. */
@@ -71,7 +78,7 @@ public enum TableSection {
     /** Returns whether most shards of a table usually have no entry of this kind: see {@link Table#scanSparse}. */
     public boolean isSparse() {
         return switch (this) {
-            case PACK_NOTE, UPLOAD, PART, GARBAGE, PENDING, LOG -> true;
+            case MARK, UPLOAD, PART, GARBAGE, PENDING, LOG -> true;
             default -> false;
         };
     }

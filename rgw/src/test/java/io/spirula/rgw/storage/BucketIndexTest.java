@@ -8,11 +8,13 @@ import io.spirula.rgw.store.MemoryStore;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.RowUpdateQueues;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.Table.Page;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.VersionPage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -52,7 +54,7 @@ class BucketIndexTest {
                 new RowUpdateQueues(),
                 names,
                 Duration.ZERO,
-                (kind, key, version, change) -> () -> {},
+                new CommitSteps(List.of(CommitSteps::countUsage)),
                 () -> null,
                 CompletableFuture::allOf);
     }

@@ -92,7 +92,7 @@ class MultipartUploadsTest {
         s3.slow.beforeScan = section -> {};
         s3.gateway.storage().garbageCollector().collect(false).join();
         assertNoPartIsLeft();
-        assertThat(s3.store.blobs("STANDARD").read(late[0].blob().id(), 0, 0, 1))
+        assertThat(s3.store.blobs("STANDARD").read(late[0].blobs().getFirst().id(), 0, 0, 1))
                 .isCompletedExceptionally();
         assertThat(s3.send("GET", "/bucket/key").body()).isEqualTo("data");
         assertThat(s3.gateway.backgroundFailures()).isEqualTo(1);

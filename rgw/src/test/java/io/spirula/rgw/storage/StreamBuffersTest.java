@@ -100,9 +100,8 @@ class StreamBuffersTest {
 
         StreamBuffers.Reservation others = memory.upload(PIECE, 3 << 20); // leaves a quarter
         BlobRef blob = writer(store, data, null)
-                .write(40_000, 0, CompletableFuture::completedFuture)
-                .join()
-                .blob();
+                .write(40_000, 0, StreamBuffersTest::finish)
+                .join();
         others.release();
 
         assertThat(blob).isNotNull();
@@ -117,11 +116,11 @@ class StreamBuffersTest {
     }
 
     private static BlobWriter writer(ObjectDataContext store, Bytes data, @Nullable ChunkCipher cipher) {
-        store.driver().createTable("bucket").join();
+        IdGenerator ids = new IdGenerator(new FixedClock(), new Random(2));
         return new BlobWriter(
                 store,
-                store.driver().table("bucket"),
-                new IdGenerator(new FixedClock(), new Random(2)),
+                new BlobReservations(store.driver(), ids, store.background(), bucket -> {}),
+                ids,
                 "bucket",
                 Bytes.of("key"),
                 "STANDARD",
@@ -130,8 +129,12 @@ class StreamBuffersTest {
     }
 
     private static CompletableFuture<BlobRef> write(ObjectDataContext store, Bytes data, @Nullable ChunkCipher cipher) {
-        return writer(store, data, cipher)
-                .write(data.size(), 0, written -> CompletableFuture.completedFuture(requireNonNull(written.blob())));
+        return writer(store, data, cipher).write(data.size(), 0, StreamBuffersTest::finish);
+    }
+
+    private static CompletableFuture<BlobRef> finish(BlobWriter.WriteResult written) {
+        BlobWriter.ReceivedBlob blob = requireNonNull(written.blob());
+        return blob.finish(null).thenApply(durable -> blob.ref());
     }
 
     private static Bytes random(int size) {
@@ -159,7 +162,7 @@ class StreamBuffersTest {
         DataKey key = new DataKey(random(DataKey.BYTES));
         Bytes data = random(100_000);
         BlobRef blob = write(store, data, key.cipher("")).join();
-        UploadedPart part = new UploadedPart(1, blob, data.size(), "", "", Instant.EPOCH, Map.of());
+        UploadedPart part = new UploadedPart(1, List.of(blob), data.size(), "", "", Instant.EPOCH, Map.of());
 
         ByteSource parts = new MultipartDecryptingSource(store, Collections.nCopies(5, part), key, 0, 5L * data.size());
         assertThat(all(parts).size()).isEqualTo(5 * data.size());

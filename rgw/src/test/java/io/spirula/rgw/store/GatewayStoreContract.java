@@ -466,7 +466,7 @@ public abstract class GatewayStoreContract {
         for (int index = 0; index < 3; index++) {
             get(blobs.write("blob", index, random(10, index)));
         }
-        get(blobs.remove("blob", 2));
+        get(blobs.remove("blob", 0, 2));
         for (long index = 0; index < 2; index++) {
             long removed = index;
             assertThatThrownBy(() -> get(blobs.read("blob", removed, 0, 10)))
@@ -474,9 +474,9 @@ public abstract class GatewayStoreContract {
         }
         assertThat(get(blobs.read("blob", 2, 0, 10))).isEqualTo(random(10, 2));
 
-        get(blobs.remove("blob", 3));
-        get(blobs.remove("blob", 3));
-        get(blobs.remove("never-written", 1));
+        get(blobs.remove("blob", 0, 3));
+        get(blobs.remove("blob", 0, 3));
+        get(blobs.remove("never-written", 0, 1));
         assertThatThrownBy(() -> get(blobs.read("blob", 2, 0, 10)))
                 .isInstanceOf(StoreException.TableOrBlobNotFound.class);
     }
@@ -488,7 +488,7 @@ public abstract class GatewayStoreContract {
             get(blobs.write(ids.get(i), 0, Bytes.of("first of " + ids.get(i))));
             get(blobs.write(ids.get(i), 10, Bytes.of("last of " + ids.get(i))));
         }
-        get(blobs.remove("x", 11));
+        get(blobs.remove("x", 0, 11));
         for (String id : ids.subList(1, ids.size())) {
             assertThat(get(blobs.read(id, 0, 0, 1000))).isEqualTo(Bytes.of("first of " + id));
             assertThat(get(blobs.read(id, 10, 0, 1000))).isEqualTo(Bytes.of("last of " + id));

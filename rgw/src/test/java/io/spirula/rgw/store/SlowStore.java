@@ -2,6 +2,7 @@ package io.spirula.rgw.store;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.Uuid;
+import io.spirula.rgw.store.Table.Page;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -190,9 +191,9 @@ public final class SlowStore implements GatewayStore {
             }
 
             @Override
-            public CompletableFuture<Void> remove(String id, long pieces) {
+            public CompletableFuture<Void> remove(String id, long first, long end) {
                 beforeCall.accept(false);
-                return isDamaged.test(id) ? damaged() : blobs.remove(id, pieces);
+                return isDamaged.test(id) ? damaged() : blobs.remove(id, first, end);
             }
         };
     }

@@ -14,6 +14,7 @@ import io.spirula.rgw.lifecycle.LifecycleWorker;
 import io.spirula.rgw.migration.PoolMigration;
 import io.spirula.rgw.packer.PackMaintenance;
 import io.spirula.rgw.packer.PackSettings;
+import io.spirula.rgw.repair.JournalScrub;
 import io.spirula.rgw.s3.object.HttpTime;
 import io.spirula.rgw.s3.object.StorageClasses;
 import io.spirula.rgw.scrub.ObjectDataScrub;
@@ -205,7 +206,19 @@ final class MaintenanceCommands {
                             session.out().println(line.replaceAll("\\p{Cntrl}", "?"));
                         })
                         .thenCompose(unused ->
-                                session.parameters().isOn("fix") ? rescue(session, bucket) : CompletableFuture.allOf());
+                                session.parameters().isOn("fix") ? rescue(session, bucket) : CompletableFuture.allOf())
+                        .thenCompose(unused ->
+                                new JournalScrub(session.metadata(), session.storage(), session.ids()).now(bucket))
+                        .thenAccept(outcome -> {
+                            if (outcome != JournalScrub.Outcome.INTACT) {
+                                session.out()
+                                        .println(
+                                                "bucket " + bucket.qualifiedName()
+                                                        + (outcome == JournalScrub.Outcome.REWRITTEN
+                                                                ? ": its journal was damaged, and has been written again"
+                                                                : ": its index differs from its journal; run 'radosgw-admin bucket check --fix'"));
+                            }
+                        });
         Futures.await(
                 session.has("bucket")
                         ? scrub.apply(session.bucket())

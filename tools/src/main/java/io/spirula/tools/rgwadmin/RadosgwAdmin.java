@@ -306,6 +306,9 @@ public final class RadosgwAdmin {
                     gateway.storage(), gateway.ids(), gateway.background(), reactor, PackSettings.of(config));
             try (packer) {
                 command.accept(zone);
+            } finally {
+                // What fails here keeps its marks, which the gateways find.
+                Futures.await(gateway.background().run("journal the last changes", gateway.storage()::drainBacklog));
             }
         }
     }

@@ -2,6 +2,9 @@ package io.spirula.common.mgrlink;
 
 /** The keys of the status with which an S3 gateway tells the manager whether and where it serves. */
 public final class GatewayStatusKeys {
+    /** The lines about buckets whose changes are overdue for their journals. */
+    public static final String JOURNAL_BACKLOGS = "journal_backlogs";
+
     /** The URLs that serve S3, separated by spaces. */
     public static final String ENDPOINTS = "endpoints";
 

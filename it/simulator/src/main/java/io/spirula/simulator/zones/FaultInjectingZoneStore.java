@@ -12,11 +12,13 @@ import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreRepair;
 import io.spirula.rgw.store.Summarized;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.Table.Page;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.VersionPage;
 import io.spirula.simulator.SimHost;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -156,8 +158,11 @@ record FaultInjectingZoneStore(GatewayStore store, SimZone zone, SimHost host, R
             }
 
             @Override
-            public CompletableFuture<Void> remove(String id, long pieces) {
-                return call(false, () -> blobs.remove(id, pieces).thenRun(() -> zone.blobs.remove(id)));
+            public CompletableFuture<Void> remove(String id, long first, long end) {
+                return call(
+                        false,
+                        () -> blobs.remove(id, first, end)
+                                .thenRun(() -> zone.blobs.removeAll(first == 0 ? List.of(id) : List.of())));
             }
         };
     }

@@ -135,9 +135,7 @@ final class MultisiteSimulationRun {
                             realm.inBackground(
                                     "a garbage collection",
                                     layer.storage().garbageCollector().collectKnown());
-                        } else if (layer != null
-                                && layer.storage().backtraces().isPresent()
-                                && random.nextInt(20) == 0) {
+                        } else if (layer != null && layer.storage().backlog().isPresent() && random.nextInt(20) == 0) {
                             realm.inBackground(
                                     "packing",
                                     new PackMaintenance(layer.buckets(), layer.storage(), layer.ids()).runAllNow());

@@ -75,7 +75,7 @@ record ZoneContents(List<String> lines, Set<String> ids, Set<String> blobs) {
             Stream.ofNullable(version.content().slot())
                     .forEach(slot -> blobs.add(slot.pack().id()));
             realm.await(objects.parts(entry.key(), version))
-                    .forEach(part -> blobs.add(part.blob().id()));
+                    .forEach(part -> part.blobs().forEach(blob -> blobs.add(blob.id())));
         }
         StorageUsage counted = realm.await(objects.usage());
         if (counted.objects() != usage.objects() || counted.bytes() != usage.bytes()) {

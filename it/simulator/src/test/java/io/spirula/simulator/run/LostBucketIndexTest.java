@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.env.Clock;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.json.JsonFormatter;
 import io.spirula.common.message.op.OsdOp;
@@ -35,11 +34,8 @@ import io.spirula.rgw.repair.RepairProgress;
 import io.spirula.rgw.s3.RequestTargetParser;
 import io.spirula.rgw.s3.S3Service;
 import io.spirula.rgw.s3.S3ServiceOptions;
-import io.spirula.rgw.storage.BlobRef;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.BucketIndexEntry;
 import io.spirula.rgw.storage.BucketObjects;
-import io.spirula.rgw.storage.GarbageCollector;
 import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.MultipartUpload;
 import io.spirula.rgw.storage.MultipartUploads;
@@ -48,8 +44,6 @@ import io.spirula.rgw.storage.ObjectAttributeNames;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.UploadedPart;
 import io.spirula.rgw.storage.Versioning;
-import io.spirula.rgw.store.ActiveDownloads;
-import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreRepair.DamagedRange;
 import io.spirula.rgw.store.copy.CopyPools;
 import io.spirula.rgw.store.rados.GatewayPools;
@@ -529,34 +523,6 @@ class LostBucketIndexTest {
         assertAllReadable(s3);
     }
 
-    @Test
-    void anUncommittedUploadIsCollectedWithItsClaim() {
-        leaveUncommittedUpload("key");
-        assertThat(names(GatewayPools.DATA)).hasSize(1);
-        Clock tomorrow = new Clock() {
-            @Override
-            public Instant now() {
-                return s3.host.now().plus(Duration.ofHours(25));
-            }
-
-            @Override
-            public long nanoTime() {
-                return s3.host.nanoTime();
-            }
-        };
-
-        get(new GarbageCollector(
-                        s3.layer.store(),
-                        s3.layer.buckets(),
-                        new ActiveDownloads(tomorrow),
-                        tomorrow,
-                        s3.layer.storage().garbageDelay())
-                .collect(false));
-
-        assertThat(names(GatewayPools.DATA)).isEmpty();
-        assertThat(cost("PUT", "/bkt/key", 17 << 10)).isEqualTo("3 of 4");
-    }
-
     /** Starts an upload that waits for {@code verdict} between the write of its data and its commit. */
     private CompletableFuture<ObjectVersion> pauseUpload(Gateway gateway, String key, CompletableFuture<Void> verdict) {
         var draft = new NewObjectMetadata("anna", "STANDARD", 17 << 10, Bytes.EMPTY, Map.of(), Map::of);
@@ -626,8 +592,6 @@ class LostBucketIndexTest {
                         s3.bucket(),
                         bucket -> bucket.withVersioning(Versioning.ENABLED).withObjectLock()));
         put("key", "x-amz-acl", "public-read");
-        BlobRef blob = requireNonNull(requireNonNull(find("key")).content().blob());
-        get(s3.layer.storage().backtraces().orElseThrow().markDoubtful(blob.address()));
     }
 
     @Test
@@ -814,7 +778,7 @@ class LostBucketIndexTest {
 
     @Test
     void partsWhoseListWasUnreadableDuringTheScanAreNotBothRestoredAndDoubtful() {
-        Bytes anchor = Bytes.of(putParts("key", 2).getFirst().blob().id() + ".0");
+        Bytes anchor = Bytes.of(putParts("key", 2).getFirst().blobs().getFirst().id() + ".0");
         AsyncIoCtx data = pool(GatewayPools.DATA);
         Bytes list = requireNonNull(get(data.xattrs(anchor)).get(Bytes.of("rgw.parts")));
         get(data.operate(anchor, new WriteOperation().removeXattr("rgw.parts")));
@@ -852,42 +816,6 @@ class LostBucketIndexTest {
         s3.send("GET", "/empty").expect(200, "the bucket without data");
         s3.send("GET", "/bkt/key").expect(503, "the object");
         s3.check("fix");
-        assertAllReadable(s3);
-    }
-
-    @Test
-    void theMarkerThatHidesAnOlderVersionDoesNotHideADoubtfulOneThatIsRestored() {
-        setVersioning("Enabled");
-        List<String> keys = IntStream.range(0, 12).mapToObj(i -> "key" + i).toList();
-        for (String key : keys) {
-            // A gateway whose clock is behind makes a version only one microsecond newer than the one before.
-            ObjectVersion ahead = new ObjectVersion(
-                    "0".repeat(15) + "9" + "0".repeat(16),
-                    false,
-                    true,
-                    Instant.EPOCH,
-                    0,
-                    "",
-                    "anna",
-                    "STANDARD",
-                    Bytes.EMPTY,
-                    Map.of(),
-                    Map.of(),
-                    ObjectVersion.DataLocation.NONE);
-            get(s3.layer
-                    .storage()
-                    .index(s3.bucket())
-                    .commit(new RowCompareAndSet(Bytes.of(key))
-                            .put(BucketIndexEntry.CELL, new BucketIndexEntry(ahead, "").toBytes())));
-            put(key);
-            put(key);
-            BlobRef blob = requireNonNull(requireNonNull(find(key)).content().blob());
-            get(s3.layer.storage().backtraces().orElseThrow().markDoubtful(blob.address()));
-        }
-
-        loseIndex();
-        s3.check("fix", "doubtful=restore");
-
         assertAllReadable(s3);
     }
 

@@ -18,12 +18,10 @@ import io.spirula.rgw.auth.Authenticator;
 import io.spirula.rgw.backtrace.BlobAddress;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.iam.CredentialLookup;
-import io.spirula.rgw.pack.PackNote;
 import io.spirula.rgw.pack.PackSlot;
 import io.spirula.rgw.pack.PackStore;
 import io.spirula.rgw.pack.PackTask;
 import io.spirula.rgw.pack.PackedBodyCache;
-import io.spirula.rgw.pack.SlotBacktraces;
 import io.spirula.rgw.packer.PackMaintenance;
 import io.spirula.rgw.packer.PackSettings;
 import io.spirula.rgw.packer.Packer;
@@ -547,7 +545,7 @@ class PackTest {
                 .thenCompose(rados -> RadosStore.open(rados, environment, RadosStoreSettings.DEFAULT)));
         store.refuseForeignPools("named");
         Function<String, CompletableFuture<Void>> remove =
-                pool -> store.blobs(StorageClassPlacement.placeOfPool(pool)).remove("blob", 1);
+                pool -> store.blobs(StorageClassPlacement.placeOfPool(pool)).remove("blob", 0, 1);
 
         List.of("cold", "named", GatewayPools.DATA).forEach(pool -> get(remove.apply(pool)));
         for (String pool : List.of("disks", "bare")) {
@@ -657,26 +655,6 @@ class PackTest {
     }
 
     @Test
-    void versionsWithoutNotesAreConverted() {
-        IntStream.range(0, 50).forEach(i -> put("key" + i));
-        stored.keySet()
-                .forEach(key -> get(s3.layer
-                        .store()
-                        .table(bucket().table())
-                        .commit(new RowCompareAndSet(Bytes.of(key))
-                                .remove(PackNote.Unpacked.cell(find(key).order())))));
-
-        get(s3.packs.convert());
-        maintainAfter(10);
-        assertThat(names(GatewayPools.DATA)).isEmpty();
-        get(s3.packs.convert());
-
-        assertThat(callsOf(() -> get(s3.packs.convert()))).isOne();
-        loseAndRebuildIndex();
-        assertExactlyTheStoredObjects();
-    }
-
-    @Test
     void theGarbageCollectorRemovesThePacksOfADeletedBucket() {
         putAndPack(60);
         List.copyOf(stored.keySet()).forEach(this::delete);
@@ -746,21 +724,6 @@ class PackTest {
 
         assertThat(contents(GatewayPools.DATA).hex().contains(erased)).isFalse();
         assertExactlyTheStoredObjects();
-    }
-
-    @Test
-    void concurrentRequestsShareTheReadsOfThePacksAttributes() {
-        putAndPack(20);
-        var backtraces = new SlotBacktraces(new PackStore(s3.layer.store()), BucketIndexEntry.SMALL_VERSIONS);
-        List<BlobAddress> slots =
-                stored.keySet().stream().map(key -> slot(key).address()).toList();
-
-        int calls = callsOf(
-                () -> slots.stream().map(backtraces::readChanges).toList().forEach(this::get));
-
-        assertThat(calls)
-                .as("the first read, and one that starts after all other calls")
-                .isEqualTo(2);
     }
 
     @Test

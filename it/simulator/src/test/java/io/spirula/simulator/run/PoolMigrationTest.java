@@ -17,7 +17,6 @@ import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.BucketCheck;
 import io.spirula.rgw.admin.GatewayMetadataBackup;
 import io.spirula.rgw.auth.Authenticator;
-import io.spirula.rgw.backtrace.BlobAddress;
 import io.spirula.rgw.iam.CredentialLookup;
 import io.spirula.rgw.migration.PoolMigration;
 import io.spirula.rgw.packer.PackMaintenance;
@@ -285,31 +284,10 @@ class PoolMigrationTest {
     }
 
     @Test
-    void doubtfulObjectsStayDoubtfulAndRestorable() {
-        put("/whole");
-        upload("/parts").run();
-        upload("/open");
-        names(OLD)
-                .forEach(name -> get(gateway.storage()
-                        .backtraces()
-                        .orElseThrow()
-                        .markDoubtful(new BlobAddress("STANDARD", name.replace(".0", "")))));
-        loseAndRebuildIndex();
-
-        get(migrate(NEW));
-
-        assertThat(names(OLD)).isEmpty();
-        check(Map.of("doubtful", "restore", "object", "whole"));
-        assertThat(loseAndRebuildIndex()).contains("change_interrupted", "unclaimed_data");
-        check(Map.of("doubtful", "restore", "object", "parts"));
-        assertAllReadable();
-    }
-
-    @Test
     void abandonedUploadsAndZoneTransfersAreCanceled() {
         for (long received : new long[] {-1, 1}) {
             BlobRef blob = new BlobRef("STANDARD", "blob" + received, 200, 100);
-            var entry = new GarbageEntry(host.now().plus(Duration.ofDays(1)), List.of(blob), received);
+            var entry = new GarbageEntry(host.now().plus(Duration.ofDays(1)), List.of(blob), received, "");
             var cell = GarbageEntry.cell(received < 0 ? blob.id() : "transfer-1");
             get(gateway.storage()
                     .index(bucket)
@@ -410,7 +388,9 @@ class PoolMigrationTest {
         get(pool(OLD).operate(Bytes.of("upload.0"), copy));
         send("DELETE", "/key", Bytes.EMPTY);
         var entry = new GarbageEntry(
-                host.now().plus(Duration.ofDays(1)), List.of(new BlobRef("STANDARD", "upload", 200, 100)));
+                host.now().plus(Duration.ofDays(1)),
+                List.of(new BlobRef("STANDARD", "upload", 200, 100)),
+                GarbageEntry.REPAIR);
         get(gateway.storage()
                 .index(bucket)
                 .commit(new RowCompareAndSet(Bytes.of("key"))

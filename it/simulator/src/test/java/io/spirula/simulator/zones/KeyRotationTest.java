@@ -11,9 +11,6 @@ import io.spirula.common.stream.ByteAccumulator;
 import io.spirula.common.stream.ByteSource;
 import io.spirula.it.support.Tier;
 import io.spirula.rgw.admin.GatewayMetadataBackup;
-import io.spirula.rgw.backtrace.Backtrace;
-import io.spirula.rgw.backtrace.BacktraceStore;
-import io.spirula.rgw.backtrace.BlobAddress;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.keyring.KeyPurpose;
@@ -34,7 +31,6 @@ import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.User;
 import io.spirula.rgw.storage.WrappedDataKey;
 import io.spirula.rgw.store.RowCompareAndSet;
-import io.spirula.rgw.store.StoreRepair;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.zone.ZoneConfigStore;
 import io.spirula.simulator.Simulation;
@@ -265,32 +261,6 @@ class KeyRotationTest {
             two.completeAndCheck(two.realm.zones.get(step % 2));
         }
         assertThat(step).isGreaterThan(35);
-    }
-
-    @Test
-    void onClustersNoBlobIsWrittenAgainAndNoBacktraceKeepsAnErasedKey() {
-        Realm two = new Realm(1, true).withWrappingKeys();
-        Set<String> blobs = Set.copyOf(two.a.blobs);
-        BucketObjects objects = two.a.objects(BUCKET);
-        ObjectVersion large = requireNonNull(two.realm.await(objects.find(Bytes.of("old1"), null)));
-        BlobAddress blob = requireNonNull(large.content().blob()).address();
-        BacktraceStore backtraces = two.a.gateway().storage().backtraces().orElseThrow();
-        Backtrace old = two.realm.await(backtraces.read(blob));
-        two.realm.await(two.keys(two.a).rotate(ALL, true));
-        var lostUpdate = new StoreRepair.AttributeChange(Map.of(), old.attributes(), List.of());
-        two.realm.await(backtraces.driver().changeAttributes(blob.place(), blob.id(), lostUpdate));
-
-        two.passHold();
-        two.realm.await(two.keys(two.b).retire(ALL));
-
-        Bytes recorded =
-                requireNonNull(two.realm.await(backtraces.read(blob)).version()).version();
-        assertThat(WrappedDataKey.in(ObjectVersion.CODEC.fromBytes(recorded).attributes())
-                        .flatMap(two.ring(two.a)::wrapperOf))
-                .isPresent();
-        assertThat(two.ring(two.a).of(KeyPurpose.SSE)).hasSize(1);
-        assertThat(two.a.blobs).isEqualTo(blobs);
-        assertThat(two.readAll(two.a)).isEqualTo(two.acknowledged);
     }
 
     /** Answers as a zone of release 0.2 whose store was never finalized. */

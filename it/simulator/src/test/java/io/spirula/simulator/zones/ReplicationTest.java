@@ -324,7 +324,7 @@ class ReplicationTest {
         cut(true);
         pass(30);
         BlobRef blob = requireNonNull(put(a, PLAIN, "damaged", 50_000).content().blob());
-        realm.await(a.gateway().store().blobs(blob.place()).remove(blob.id(), 1));
+        realm.await(a.gateway().store().blobs(blob.place()).remove(blob.id(), 0, 1));
         put(a, PLAIN, "whole", 50_000);
         cut(false);
         pass(60);
@@ -347,7 +347,7 @@ class ReplicationTest {
         put(a, PLAIN, "wrong", 5_000_000);
         assertEqualZones();
         BlobRef lost = blob(a, "lost");
-        realm.await(a.gateway().store().blobs(lost.place()).remove(lost.id(), 1));
+        realm.await(a.gateway().store().blobs(lost.place()).remove(lost.id(), 0, 1));
         BlobRef wrong = blob(b, "wrong");
         long last = wrong.pieces() - 1;
         Bytes zeros = Bytes.zeros((int) (wrong.length() - last * wrong.pieceBytes()));

@@ -84,7 +84,7 @@ class GatewayDiskTest {
             get(blobs.write("blob" + i, 0, Bytes.of("data " + i)));
             get(table.commit(put(i)));
         }
-        get(blobs.remove("blob4", 1));
+        get(blobs.remove("blob4", 0, 1));
 
         try (SmallDisk cut = disk.afterPowerCut(Files.createDirectories(temp.resolve("after")));
                 GatewayStore after = FileStore.open(cut.directory().resolve("store"), reactor, true)) {
@@ -171,7 +171,7 @@ class GatewayDiskTest {
         assertThat(get(table.commit(
                         new RowCompareAndSet(Bytes.of("row0")).remove(CELL).add("objects", -1))))
                 .isTrue();
-        get(blobs.remove("blob", written));
+        get(blobs.remove("blob", 0, written));
 
         disk.makeRoom();
         assertThat(get(table.commit(put(1)))).isTrue();

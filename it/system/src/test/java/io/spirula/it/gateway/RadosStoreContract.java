@@ -58,7 +58,7 @@ abstract class RadosStoreContract extends GatewayStoreContract {
             assertThat(blobs.read("blob", 0, 0, 4).get()).isEqualTo(Bytes.of("cold"));
             assertThatThrownBy(() -> nowhere.read("blob", 0, 0, 4).get())
                     .hasMessageContaining("'missing' does not exist");
-            nowhere.remove("blob", 1).get();
+            nowhere.remove("blob", 0, 1).get();
         }
     }
 }

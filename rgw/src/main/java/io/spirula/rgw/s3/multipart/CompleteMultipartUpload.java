@@ -162,16 +162,16 @@ public final class CompleteMultipartUpload implements S3Operation {
     }
 
     /**
-     * Makes retries idempotent: on NoSuchUpload, returns the current object version if a request with the same upload
-     * and parts created it.
+     * Makes retries idempotent: on NoSuchUpload, returns the object version if a request with the same upload and parts
+     * created it.
      */
     private static CompletableFuture<ObjectVersion> alreadyDone(
             RequestContext call, String id, List<RequestedPart> named, Throwable error) {
         if (!(error instanceof S3Exception s3) || s3.error() != S3Error.NO_SUCH_UPLOAD) {
             return CompletableFuture.failedFuture(error);
         }
-        return call.objects().find(call.key(), null).thenCompose(current -> {
-            if (current == null || !id.equals(current.attribute(ObjectAttributeNames.UPLOAD))) {
+        return call.objects().findCompleted(call.key(), id).thenCompose(current -> {
+            if (current == null) {
                 throw s3;
             }
             return call.objects()

@@ -12,10 +12,17 @@ import io.spirula.rgw.s3.object.CopySource;
 import io.spirula.rgw.storage.EncryptionKeys;
 import io.spirula.rgw.storage.MultipartUpload;
 import io.spirula.rgw.storage.MultipartUploads;
+import io.spirula.rgw.storage.ObjectAttributeNames;
+import io.spirula.rgw.storage.RecordedVersion;
+import io.spirula.rgw.storage.UploadedPart;
 import io.spirula.rgw.xml.XmlWriter;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Stores one part of a multipart upload, with data of an existing object. */
 public final class UploadPartCopy implements S3Operation {
@@ -50,7 +57,8 @@ public final class UploadPartCopy implements S3Operation {
             throw S3Error.INVALID_RANGE.exception("The copy range lies outside of the source object.");
         }
         ChecksumAlgorithm wanted = MultipartChecksumKind.of(upload).algorithm();
-        return source.read(keys, call, from, length, wanted, body -> {
+        Supplier<CompletableFuture<UploadedPart>> rewrite =
+                () -> source.read(keys, call, from, length, wanted, body -> {
                     call.keepAlive().start(source.responseHeaders(upload.attributes()));
                     return ServerSideEncryption.ofParts(keys, call, upload)
                             .thenCompose(key -> uploads.putPart(
@@ -61,7 +69,32 @@ public final class UploadPartCopy implements S3Operation {
                                     body,
                                     key,
                                     md5 -> ChecksumHeaders.values(body, wanted)));
-                })
+                });
+        // Each upload has a data key of its own, so only plain data can be shared.
+        boolean isPlain = !source.version().isSmall()
+                && source.version().attribute(ObjectAttributeNames.ENCRYPTION) == null
+                && !upload.attributes().containsKey(ObjectAttributeNames.ENCRYPTION);
+        CompletableFuture<Optional<UploadedPart>> shared = !isPlain
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : ServerSideEncryption.ofParts(keys, call, upload)
+                        .thenCompose(none -> source.recorded(keys, call, length))
+                        .thenCompose(data -> uploads.putSharedPart(
+                                call.key(),
+                                upload,
+                                number,
+                                data,
+                                from,
+                                length,
+                                () -> sumsOfPart(data, from, length, wanted)
+                                        .map(CompletableFuture::completedFuture)
+                                        .orElseGet(() -> source.read(keys, call, from, length, wanted, body -> {
+                                            call.keepAlive().start(source.responseHeaders(upload.attributes()));
+                                            return uploads.md5Of(body)
+                                                    .thenApply(md5 -> new MultipartUploads.PartSums(
+                                                            md5, ChecksumHeaders.values(body, wanted)));
+                                        }))));
+        return shared.thenCompose(
+                        part -> part.map(CompletableFuture::completedFuture).orElseGet(rewrite))
                 .thenApply(part -> {
                     XmlWriter xml = XmlWriter.s3("CopyPartResult")
                             .text("LastModified", part.modified())
@@ -71,5 +104,20 @@ public final class UploadPartCopy implements S3Operation {
                     source.responseHeaders(upload.attributes()).forEach(response::with);
                     return response;
                 });
+    }
+
+    /** Returns the sums of a range if it is a part of its source that has them. */
+    private static Optional<MultipartUploads.PartSums> sumsOfPart(
+            RecordedVersion source, long from, long length, @Nullable ChecksumAlgorithm wanted) {
+        long start = 0;
+        for (UploadedPart part : source.parts()) {
+            String checksum = wanted == null ? "" : part.checksums().get(wanted.name());
+            if (start == from && part.size() == length && checksum != null) {
+                return Optional.of(new MultipartUploads.PartSums(
+                        part.etag(), wanted == null ? Map.of() : Map.of(wanted.name(), checksum)));
+            }
+            start += part.size();
+        }
+        return Optional.empty();
     }
 }

@@ -21,12 +21,17 @@ import io.spirula.rgw.storage.ObjectAttributeNames;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.Versioning;
 import io.spirula.rgw.xml.XmlWriter;
-import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Copies an object, or replaces the headers of one. The copy has the ETag of its source. */
+/**
+ * Copies an object, or replaces the headers of one. The copy has the ETag of its source, and shares its data if it can.
+ */
 public final class CopyObject implements S3Operation {
     /** The size up to which the gateway itself repeats a copy within one key that has lost a race. */
     private static final long REPEATED_BYTES_MAX = 64 << 20;
@@ -71,7 +76,7 @@ public final class CopyObject implements S3Operation {
             }
             boolean keepsData = onItself && replace && changesOnlyMetadata(call, object, original, requested);
             original.attributes().forEach((name, value) -> {
-                if (name.startsWith(ObjectAttributeNames.CHECKSUM) && (checksum == null || keepsData)
+                if (name.startsWith(ObjectAttributeNames.CHECKSUM) && checksum == null
                         || name.equals(ObjectAttributeNames.TAGS) && !replaceTags) {
                     attributes.putIfAbsent(name, value);
                 }
@@ -82,29 +87,43 @@ public final class CopyObject implements S3Operation {
             }
             // Otherwise the old data would replace a write of the key that was acknowledged meanwhile.
             BucketObjects target = hasSameKey ? call.objects().requiring(source::requireUnchanged) : call.objects();
-            return source.read(keys, call, 0, original.size(), checksum, body -> {
-                call.keepAlive().start(responseHeaders(source, attributes));
-                NewObjectMetadata draft = new NewObjectMetadata(
-                        object.acl().owner(),
-                        StorageClasses.of(call),
-                        original.size(),
-                        object.acl().toStored(),
-                        replace ? ObjectHeaders.of(headers) : original.headers(),
-                        md5 -> {
+            Function<Function<String, Map<String, String>>, NewObjectMetadata> draft = ofData -> new NewObjectMetadata(
+                    object.acl().owner(),
+                    StorageClasses.of(call),
+                    original.size(),
+                    object.acl().toStored(),
+                    replace ? ObjectHeaders.of(headers) : original.headers(),
+                    ofData,
+                    original.etag(),
+                    object.encryption().key());
+            Supplier<CompletableFuture<ObjectVersion>> rewrite =
+                    () -> source.read(keys, call, 0, original.size(), checksum, body -> {
+                        call.keepAlive().start(responseHeaders(source, attributes));
+                        NewObjectMetadata copy = draft.apply(md5 -> {
                             attributes.putAll(ChecksumHeaders.attributes(body, checksum));
                             return attributes;
-                        },
-                        original.etag(),
-                        object.encryption().key());
-                return target.put(call.key(), draft, body, WriteConditions.of(call), onItself)
-                        .exceptionallyCompose(FutureFailures.on(VersionReplacedException.class, () -> {
-                            S3Error.SLOW_DOWN.throwIf(
-                                    hasSameKey && original.size() > REPEATED_BYTES_MAX,
-                                    "The object has changed during the copy.");
-                            throw new VersionReplacedException();
-                        }))
-                        .thenApply(version -> respond(call, source, version));
-            });
+                        });
+                        return target.put(call.key(), copy, body, WriteConditions.of(call), onItself)
+                                .exceptionallyCompose(FutureFailures.on(VersionReplacedException.class, () -> {
+                                    S3Error.SLOW_DOWN.throwIf(
+                                            hasSameKey && original.size() > REPEATED_BYTES_MAX,
+                                            "The object has changed during the copy.");
+                                    throw new VersionReplacedException();
+                                }));
+                    });
+            CompletableFuture<Optional<ObjectVersion>> shared =
+                    !original.isSmall() && isStoredAlike(object, original, requested)
+                            ? source.recorded(keys, call, original.size())
+                                    .thenCompose(data -> target.putShared(
+                                            call.key(),
+                                            draft.apply(md5 -> withData(attributes, original)),
+                                            data,
+                                            WriteConditions.of(call),
+                                            onItself))
+                            : CompletableFuture.completedFuture(Optional.empty());
+            return shared.thenCompose(version ->
+                            version.map(CompletableFuture::completedFuture).orElseGet(rewrite))
+                    .thenApply(version -> respond(call, source, version));
         });
     }
 
@@ -117,19 +136,38 @@ public final class CopyObject implements S3Operation {
         return original.isNull()
                 && call.bucket().versioning() != Versioning.ENABLED
                 && original.storageClass().equals(StorageClasses.of(call))
-                && object.encryption().hasMasterKeyOf(original)
+                && isStoredAlike(object, original, requested);
+    }
+
+    /** Returns whether a copy would have the same encryption as its source, and needs no new checksum. */
+    private static boolean isStoredAlike(
+            NewObjectSettings object, ObjectVersion original, @Nullable ChecksumAlgorithm requested) {
+        return object.encryption().hasMasterKeyOf(original)
                 && (requested == null
                         || compositeAlgorithm(original) == null
                                 && ChecksumHeaders.of(original).containsKey(requested.name()));
     }
 
+    /**
+     * Returns the attributes of a copy that keeps the data of its source, and with it the key, the parts and the
+     * checksums.
+     */
+    private static Map<String, String> withData(Map<String, String> attributes, ObjectVersion original) {
+        Map<String, String> all = new TreeMap<>(attributes);
+        original.attributes().forEach((name, value) -> {
+            if (name.startsWith(ObjectAttributeNames.CHECKSUM)
+                    || name.equals(ObjectAttributeNames.ENCRYPTION_KEY)
+                    || name.equals(ObjectAttributeNames.PARTS)) {
+                all.put(name, value);
+            }
+        });
+        return all;
+    }
+
     private CompletableFuture<ObjectVersion> replaceMetadata(
             RequestContext call, NewObjectSettings object, ObjectVersion original, Map<String, String> attributes) {
         call.checkSize(original.size());
-        for (String ofData : List.of(ObjectAttributeNames.ENCRYPTION_KEY, ObjectAttributeNames.PARTS)) {
-            attributes.compute(ofData, (name, unused) -> original.attribute(name));
-        }
-        NewObjectMetadata draft = object.draft(call, original.size(), ignored -> attributes);
+        NewObjectMetadata draft = object.draft(call, original.size(), ignored -> withData(attributes, original));
         return ServerSideEncryption.ofSource(
                         keys, call, original) // The sender must have the key, as for any other copy.
                 .thenCompose(
@@ -157,8 +195,8 @@ public final class CopyObject implements S3Operation {
     }
 
     /**
-     * Returns the algorithm of a version's COMPOSITE checksum, or null. A copy has no parts, so its checksum must be
-     * recomputed.
+     * Returns the algorithm of a version's COMPOSITE checksum, or null. A copy with data of its own has no parts, so it
+     * needs a new one.
      */
     private static @Nullable ChecksumAlgorithm compositeAlgorithm(ObjectVersion version) {
         return "COMPOSITE".equals(version.attribute(ObjectAttributeNames.CHECKSUM_TYPE))

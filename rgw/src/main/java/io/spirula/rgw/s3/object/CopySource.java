@@ -19,6 +19,7 @@ import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketObjects;
 import io.spirula.rgw.storage.EncryptionKeys;
 import io.spirula.rgw.storage.ObjectVersion;
+import io.spirula.rgw.storage.RecordedVersion;
 import io.spirula.rgw.storage.Versioning;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +69,13 @@ public record CopySource(
                 .thenApply(data -> new ChecksummedBody(data, new Headers(), new Headers(), algorithms))
                 .thenCompose(body ->
                         FutureFailures.attempt(() -> use.apply(body)).whenComplete((unused, ignored) -> body.close()));
+    }
+
+    /** Returns the version with its list of parts, for a copy that shares its data. The sender must have its key. */
+    public CompletableFuture<RecordedVersion> recorded(EncryptionKeys keys, RequestContext call, long length) {
+        call.checkSize(length);
+        return ServerSideEncryption.ofSource(keys, call, version)
+                .thenCompose(dataKey -> objects.recorded(key, version));
     }
 
     /** Fails with {@link VersionReplacedException} if the header now names another version, or other metadata. */

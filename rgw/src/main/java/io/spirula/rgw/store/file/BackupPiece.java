@@ -11,7 +11,7 @@ record BackupPiece(BlobReferences.Reference reference, long index) {
     /** Passes all pieces that the gateway may read to a visitor. */
     static void forEach(BlobReferences references, Consumer<BackupPiece> visitor) {
         references.forEach(reference -> {
-            for (long index = 0; index < reference.neededPieces(); index++) {
+            for (long index = reference.blob().firstPiece(); index < reference.neededPieces(); index++) {
                 visitor.accept(new BackupPiece(reference, index));
             }
         });
@@ -23,8 +23,7 @@ record BackupPiece(BlobReferences.Reference reference, long index) {
     }
 
     private int dataBytes() {
-        BlobRef blob = reference.blob();
-        return (int) Math.min(blob.pieceBytes(), blob.length() - index * blob.pieceBytes());
+        return reference.blob().lengthOfPiece(index);
     }
 
     long fileBytes() {

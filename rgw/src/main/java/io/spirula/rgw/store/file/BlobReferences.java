@@ -23,7 +23,7 @@ record BlobReferences(MetadataDatabase db, Runnable checkCancelled) {
      * An entry's reference to a blob.
      *
      * @param key the object's key
-     * @param neededPieces the number of pieces, from the first, that the gateway may still read; 0 for garbage
+     * @param neededPieces the number of the piece after the last one that the gateway may still read; 0 for garbage
      * @param mayBeRemoved whether garbage collection may have removed even these, because their bucket is deleted
      */
     record Reference(Bytes key, BlobRef blob, long neededPieces, boolean mayBeRemoved) {}
@@ -49,8 +49,9 @@ record BlobReferences(MetadataDatabase db, Runnable checkCancelled) {
             });
         }
         each(table, TableSection.PART, entry -> {
-            BlobRef blob = UploadedPart.CODEC.fromBytes(entry.value()).blob();
-            visitor.accept(new Reference(entry.row(), blob, blob.pieces(), isSealed));
+            for (BlobRef blob : UploadedPart.CODEC.fromBytes(entry.value()).blobs()) {
+                visitor.accept(new Reference(entry.row(), blob, blob.pieces(), isSealed));
+            }
         });
         for (TableSection section : List.of(TableSection.GARBAGE, TableSection.DOUBTFUL)) {
             each(table, section, entry -> {
@@ -74,9 +75,7 @@ record BlobReferences(MetadataDatabase db, Runnable checkCancelled) {
         Bytes parts = version.content().place() == DataLayout.PARTS
                 ? db.find(table.entry(row, BucketIndexEntry.body(version.id())))
                 : null;
-        return parts == null
-                ? List.of()
-                : UploadedPart.all(parts).stream().map(UploadedPart::blob).toList();
+        return parts == null ? List.of() : UploadedPart.blobsOf(UploadedPart.all(parts));
     }
 
     private void each(TableKeys table, TableSection section, Consumer<Table.Entry> visitor) {

@@ -77,12 +77,12 @@ record FileBlobStore(FileStore store, BlobDirectory directory) implements BlobSt
     }
 
     @Override
-    public CompletableFuture<Void> remove(String id, long pieces) {
+    public CompletableFuture<Void> remove(String id, long first, long end) {
         DirectorySync home = directory.of(id);
         return store.writers.run(() -> {
             try {
                 boolean removed = false;
-                for (long index = 0; index < pieces; index++) {
+                for (long index = first; index < end; index++) {
                     removed |= store.backups().remove(file(home, id, index));
                 }
                 if (removed && store.durable) {

@@ -25,11 +25,12 @@ import org.jspecify.annotations.Nullable;
 /** A {@link RowCompareAndSet} translated to the omap keys and values of a shard object. */
 final class OmapChange {
     private static final Set<TableSection> OF_PACKING =
-            EnumSet.of(TableSection.BODY, TableSection.PACK_NOTE, TableSection.PACK_QUEUE);
+            EnumSet.of(TableSection.BODY, TableSection.MARK, TableSection.PACK_QUEUE);
 
     final Bytes row;
     final Map<String, Long> counters;
     final boolean isRefusedIfSealed;
+    final boolean isOneOfMany;
     /** The expected values; an empty one stands for a key without a value. */
     final Map<Bytes, Bytes> expected = new HashMap<>();
 
@@ -60,6 +61,7 @@ final class OmapChange {
         row = change.row();
         counters = change.counters();
         isRefusedIfSealed = change.isRefusedIfSealed();
+        isOneOfMany = change.isOneOfMany();
         change.expected()
                 .forEach((cell, value) -> expected.put(
                         OmapKeys.of(row, cell), value.map(OmapValues::encode).orElse(Bytes.EMPTY)));

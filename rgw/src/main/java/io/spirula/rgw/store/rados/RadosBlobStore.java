@@ -9,6 +9,7 @@ import io.spirula.librados.ObjectCursor;
 import io.spirula.librados.ObjectOperation;
 import io.spirula.librados.RawOperations;
 import io.spirula.librados.WriteOperation;
+import io.spirula.rgw.store.AttributeChange;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreNameValidator;
@@ -64,8 +65,8 @@ record RadosBlobStore(
     }
 
     /** Implements {@link StoreRepair#attributes}. */
-    CompletableFuture<Map<String, Bytes>> attributes(String id) {
-        Bytes object = object(id, 0);
+    CompletableFuture<Map<String, Bytes>> attributes(String id, long index) {
+        Bytes object = object(id, index);
         Map<String, Bytes> attributes = new TreeMap<>();
         return context.call(() -> pool.get()
                 .thenCompose(io -> io.xattrs(object))
@@ -75,20 +76,43 @@ record RadosBlobStore(
     }
 
     /** Implements {@link StoreRepair#changeAttributes}, and with data {@link StoreRepair#replacePiece}. */
-    CompletableFuture<Boolean> change(String id, @Nullable Bytes data, StoreRepair.AttributeChange change) {
-        Bytes object = object(id, 0);
-        WriteOperation operation = new WriteOperation().assertExists();
-        change.expected()
-                .forEach((name, value) -> operation.compareXattr(name, ObjectOperation.Comparison.EQUAL, value));
+    CompletableFuture<Boolean> change(String id, @Nullable Bytes data, AttributeChange change) {
+        WriteOperation operation = expecting(change.expected());
         if (data != null) {
             operation.writeFull(data);
         }
         change.removed().forEach(operation::removeXattr);
         new TreeMap<>(change.values()).forEach(operation::setXattr);
-        return context.call(() -> pool.get()
-                .thenCompose(io -> RawOperations.operate(io, object, operation, OsdOp.FLAG_FULL_TRY))
-                .handle((result, error) -> RadosErrors.succeeded(error, Errno.ECANCELED))
+        return context.call(() -> tryOperate(id, operation, Errno.ECANCELED)
                 .exceptionallyCompose(error -> doneIfGone(error).thenApply(x -> false)));
+    }
+
+    /** Implements {@link StoreRepair#createPiece}. */
+    CompletableFuture<Boolean> create(String id, Bytes data, Map<String, Bytes> attributes) {
+        WriteOperation operation = new WriteOperation().create(true).writeFull(data);
+        attributes.forEach(operation::setXattr);
+        return context.call(() -> tryOperate(id, operation, Errno.EEXIST)
+                .thenCompose(isNew -> fence.get().thenApply(x -> isNew)));
+    }
+
+    /** Implements {@link StoreRepair#removeFirstPiece}. */
+    CompletableFuture<Boolean> removeFirst(String id, Map<String, Bytes> expected) {
+        return context.call(() -> tryOperate(id, expecting(expected).remove(), Errno.ECANCELED)
+                .exceptionallyCompose(error -> doneIfGone(error).thenApply(x -> true)));
+    }
+
+    private static WriteOperation expecting(Map<String, Bytes> attributes) {
+        WriteOperation operation = new WriteOperation().assertExists();
+        new TreeMap<>(attributes)
+                .forEach((name, value) -> operation.compareXattr(name, ObjectOperation.Comparison.EQUAL, value));
+        return operation;
+    }
+
+    /** Writes to a blob's first piece. Returns false if that fails with the errno {@code refusal}. */
+    private CompletableFuture<Boolean> tryOperate(String id, WriteOperation operation, int refusal) {
+        return pool.get()
+                .thenCompose(io -> RawOperations.operate(io, object(id, 0), operation, OsdOp.FLAG_FULL_TRY))
+                .handle((result, error) -> RadosErrors.succeeded(error, refusal));
     }
 
     /** Implements {@link StoreRepair#listBlobs}. */
@@ -128,12 +152,12 @@ record RadosBlobStore(
     }
 
     @Override
-    public CompletableFuture<Void> remove(String id, long pieces) {
+    public CompletableFuture<Void> remove(String id, long first, long end) {
         StoreNameValidator.check(id);
         Function<Long, CompletableFuture<?>> remove = index -> operate(object(id, index), new WriteOperation().remove())
                 .exceptionallyCompose(RadosBlobStore::doneIfGone);
         return context.call(
-                () -> AsyncLoop.inBatches(LongStream.range(0, pieces).iterator(), PARALLEL_REMOVALS, remove));
+                () -> AsyncLoop.inBatches(LongStream.range(first, end).iterator(), PARALLEL_REMOVALS, remove));
     }
 
     /**

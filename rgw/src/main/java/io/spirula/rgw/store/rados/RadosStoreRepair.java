@@ -2,14 +2,20 @@ package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
+import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.AttemptOutcome;
+import io.spirula.rgw.store.AttributeChange;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreRepair;
+import io.spirula.rgw.store.StoreRepair.DamageKind;
+import io.spirula.rgw.store.StoreRepair.DamagedRange;
+import io.spirula.rgw.store.StoreRepair.RangeRebuild;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.rados.ShardInspection.DamagedShard;
+import io.spirula.rgw.store.rados.omap.ShardState;
 import io.spirula.rgw.store.rados.overflow.SegmentInventory;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -226,8 +232,42 @@ record RadosStoreRepair(
     }
 
     @Override
-    public CompletableFuture<Map<String, Bytes>> attributes(String place, String id) {
-        return blobs.apply(place).attributes(id);
+    public Reactor reactor() {
+        return context.reactor();
+    }
+
+    @Override
+    public CompletableFuture<RowRange> shardOf(String table, Bytes row) {
+        return context.call(() -> {
+            ShardMap shards = shardMap.apply(table);
+            return new ShardRoutedCall<RowRange>(
+                            shards,
+                            row,
+                            context,
+                            shard -> shards.objects().state(shard.object).thenApply(state -> {
+                                context.resharder().recordState(shards, shard, state);
+                                ShardState.ShardRef next = state.next();
+                                return AttemptOutcome.doneIf(
+                                        state.serves(row, table),
+                                        new RowRange(shard.row, next == null ? null : next.row()));
+                            }))
+                    .start();
+        });
+    }
+
+    @Override
+    public CompletableFuture<Boolean> createPiece(String place, String id, Bytes data, Map<String, Bytes> attributes) {
+        return blobs.apply(place).create(id, data, attributes);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> removeFirstPiece(String place, String id, Map<String, Bytes> expected) {
+        return blobs.apply(place).removeFirst(id, expected);
+    }
+
+    @Override
+    public CompletableFuture<Map<String, Bytes>> attributes(String place, String id, long index) {
+        return blobs.apply(place).attributes(id, index);
     }
 
     @Override

@@ -72,7 +72,11 @@ final class ShardWriteBatcher {
         commit.result = new CompletableFuture<>();
         commit.queuedNanos = context.reactor().clock().nanoTime();
         waiting.add(commit);
-        next();
+        if (!commit.isOneOfMany) {
+            next();
+        } else if (waiting.size() == 1) {
+            context.reactor().execute(this::next);
+        }
         return commit.result;
     }
 

@@ -3,19 +3,25 @@ package io.spirula.rgw.sync.replica;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
 import io.spirula.common.stream.LoopStep;
 import io.spirula.rgw.message.VersionReplacedException;
 import io.spirula.rgw.replication.ReplicationMark;
+import io.spirula.rgw.storage.BlobRef;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketIndexEntry;
+import io.spirula.rgw.storage.CommitStep;
+import io.spirula.rgw.storage.CommitSteps;
 import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.MultisiteCallbacks;
 import io.spirula.rgw.storage.ObjectChangeObserver;
 import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.ObjectVersion;
+import io.spirula.rgw.storage.RecordedVersion;
+import io.spirula.rgw.storage.UploadedPart;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
@@ -155,13 +161,20 @@ public final class BucketReplica implements MultisiteCallbacks.SyncLogWriter {
                     if (item.version().content().slot() != null) {
                         return storage.objects(bucket)
                                 .smallBody(key, item.version())
-                                .thenCompose(body -> shipment(item, body, first, List.of()))
+                                .thenCompose(small -> shipment(item, small, first, List.of()))
                                 .exceptionallyCompose(FutureFailures.on(
                                         VersionReplacedException.class, () -> ship(key, id, first, maxBytes)));
                     }
                     List<CompletableFuture<Bytes>> reads = new ArrayList<>();
+                    RecordedVersion own = new RecordedVersion(item.version(), stored.body());
+                    List<BlobRef> data = own.blobs();
+                    Bytes body = own.parts().isEmpty()
+                            ? own.body()
+                            : UploadedPart.toBytes(own.parts().stream()
+                                    .map(UploadedPart::unshared)
+                                    .toList());
                     Iterator<VersionTransfer.BlobPieceId> pieces = VersionTransfer.BlobPieceId.from(
-                            VersionTransfer.blobs(item.version(), stored.body()), first);
+                            VersionTransfer.blobs(item.version().forOtherZones(), body), first);
                     for (long bytes = 0; pieces.hasNext(); ) {
                         VersionTransfer.BlobPieceId piece = pieces.next();
                         bytes += piece.length();
@@ -169,14 +182,12 @@ public final class BucketReplica implements MultisiteCallbacks.SyncLogWriter {
                             // A part list may be long, and only the first and the last transfer need it. Transfers with
                             // a smaller size limit share their request with many others.
                             boolean withParts = first == 0 && maxBytes >= BlobStore.PIECE_BYTES;
-                            return shipment(item, withParts ? stored.body() : Bytes.EMPTY, first, reads);
+                            return shipment(item, withParts ? body : Bytes.EMPTY, first, reads);
                         }
-                        reads.add(storage.store()
-                                .blobs(piece.blob().place())
-                                .read(piece.blob().id(), piece.index(), 0, piece.length())
-                                .thenApply(data -> Bytes.wrap(data.toArray())));
+                        reads.add(BlobRef.read(storage.store(), BlobRef.slice(data, piece.position(), piece.length()))
+                                .thenApply(PooledBuffer::keep));
                     }
-                    return shipment(item, stored.body(), first, reads);
+                    return shipment(item, body, first, reads);
                 });
     }
 
@@ -245,9 +256,14 @@ public final class BucketReplica implements MultisiteCallbacks.SyncLogWriter {
                                 : LoopStep.next(page.next)));
     }
 
-    /** Adds a mark for the bucket's replication target to a change that another zone has sent. */
-    void markForTarget(ObjectChangeObserver.ObjectChangeKind kind, ObjectVersion version, RowCompareAndSet change) {
-        metadata.multisite().callbacks().markForTarget(ids, bucket, kind, version, change);
+    /**
+     * Returns the steps of a change that another zone has sent. It causes no events, and is logged for further zones.
+     */
+    CommitSteps steps(ReplicatedVersionState next, boolean isEdit, String origin) {
+        return storage.steps(bucket.id()).and(change -> {
+            metadata.multisite().callbacks().markForTarget(ids, bucket, change.kind(), change.version(), change.row());
+            return CommitStep.FollowUp.of(record(next, isEdit, origin, change.row()));
+        });
     }
 
     private <T> CompletableFuture<IndexSectionPage<T>> page(ScanPosition from, Function<Table.Entry, T> decode) {

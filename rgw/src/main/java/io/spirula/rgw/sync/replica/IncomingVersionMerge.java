@@ -7,16 +7,16 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.AttemptOutcome;
-import io.spirula.rgw.backtrace.BlobOwner;
 import io.spirula.rgw.keyring.KeyRing;
 import io.spirula.rgw.storage.BlobRef;
 import io.spirula.rgw.storage.BucketIndexEntry;
 import io.spirula.rgw.storage.GarbageEntry;
 import io.spirula.rgw.storage.IdGenerator;
-import io.spirula.rgw.storage.ObjectChangeObserver;
 import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.ObjectVersion;
+import io.spirula.rgw.storage.RecordedVersion;
 import io.spirula.rgw.storage.UploadedPart;
+import io.spirula.rgw.storage.VersionChange;
 import io.spirula.rgw.storage.WrappedDataKey;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +72,7 @@ final class IncomingVersionMerge {
         this.shipment = shipment;
         this.offered = shipment.item();
         this.origin = origin;
-        this.transfer = GarbageEntry.cell("transfer-" + offered.order());
+        this.transfer = GarbageEntry.cell(GarbageEntry.TRANSFER + offered.order());
     }
 
     CompletableFuture<Long> run() {
@@ -122,9 +123,12 @@ final class IncomingVersionMerge {
         } else {
             change.put(stored.older(), ObjectVersion.CODEC.toBytes(version));
         }
-        replica.markForTarget(ObjectChangeObserver.ObjectChangeKind.UPDATED, version, change);
         // The merged state differs from both inputs, so the origin zone needs it too.
-        return commit(change, replica.record(joined, true, joined.isSameAs(offered) ? origin : "", change));
+        return commit(replica.steps(joined, true, joined.isSameAs(offered) ? origin : "")
+                .commit(
+                        VersionChange.edit(
+                                requireNonNull(requireNonNull(stored.item()).version()), version, change),
+                        table::commit));
     }
 
     /** Writes the received data pieces, and commits the version if they were the last ones. */
@@ -141,14 +145,13 @@ final class IncomingVersionMerge {
         }
         String place = storage.pools().placement().place(version.storageClass());
         List<BlobRef> blobs = VersionTransfer.blobs(version, shipment.body()).stream()
-                .map(blob -> new BlobRef(
-                        place, BlobOwner.idPrefix(replica.bucketId()) + ids.unique(), blob.length(), blob.pieceBytes()))
+                .map(blob -> new BlobRef(place, ids.blob(replica.bucketId()), blob.length(), blob.pieceBytes()))
                 .toList();
-        GarbageEntry fresh = new GarbageEntry(ids.clock().steadyNow().plus(LONGEST_PAUSE), blobs, 0);
+        GarbageEntry fresh = new GarbageEntry(ids.clock().steadyNow().plus(LONGEST_PAUSE), blobs, 0, "");
         Bytes value = GarbageEntry.CODEC.toBytes(fresh);
         RowCompareAndSet change = new RowCompareAndSet(offered.key()).replace(transfer, listed, value);
         if (begun != null) { // The collector has ended an earlier transfer, and may not have removed its blobs yet.
-            discard(begun.blobs(), change);
+            begun.blobs().forEach(blob -> new GarbageEntry(begun.due(), List.of(blob), "").addTo(change));
         }
         return table.commit(change)
                 .thenCompose(held ->
@@ -173,7 +176,7 @@ final class IncomingVersionMerge {
             }
             BlobRef blob = piece.blob();
             writes.add(blob.owner(replica.bucketId(), offered.key())
-                    .write(storage.store().blobs(blob.place()), blob.id(), piece.index(), data));
+                    .write(storage.store(), blob.address(), piece.index(), data, Map.of()));
         }
         return CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new)).thenCompose(x -> {
             if (!missing.hasNext() && !lacksParts) {
@@ -183,7 +186,7 @@ final class IncomingVersionMerge {
                 return completedFuture(AttemptOutcome.done(received));
             }
             GarbageEntry progress =
-                    new GarbageEntry(ids.clock().steadyNow().plus(LONGEST_PAUSE), begun.blobs(), received);
+                    new GarbageEntry(ids.clock().steadyNow().plus(LONGEST_PAUSE), begun.blobs(), received, "");
             return table.commit(new RowCompareAndSet(offered.key())
                             .replace(transfer, listed, GarbageEntry.CODEC.toBytes(progress)))
                     .thenApply(held -> AttemptOutcome.doneIf(held, received));
@@ -200,7 +203,7 @@ final class IncomingVersionMerge {
         }
         List<UploadedPart> parts = new ArrayList<>();
         for (UploadedPart part : UploadedPart.all(shipment.body())) {
-            parts.add(part.moved(blobs.get(parts.size())));
+            parts.add(part.moved(List.of(blobs.get(parts.size()))));
         }
         return replace(stored, ReplicatedVersionState.of(offered.key(), version), UploadedPart.toBytes(parts), change);
     }
@@ -219,12 +222,23 @@ final class IncomingVersionMerge {
                 change.put(BucketIndexEntry.body(next.id()), body);
             }
             ReplicatedVersionState local = stored.item();
-            if (version != null) {
-                replica.markForTarget(ObjectChangeObserver.ObjectChangeKind.CREATED, version, change);
-            } else if (local != null && local.version() != null) {
-                replica.markForTarget(ObjectChangeObserver.ObjectChangeKind.REMOVED, local.version(), change);
+            ObjectVersion old = local == null ? null : local.version();
+            RecordedVersion replaced = old == null ? null : new RecordedVersion(old, stored.body());
+            if (version == null && replaced == null) { // Only the tombstone changes.
+                Runnable logged = replica.record(next, false, origin, change);
+                return commit(table.commit(change).thenApply(held -> {
+                    if (held) {
+                        logged.run();
+                    }
+                    return held;
+                }));
             }
-            return commit(change, replica.record(next, false, origin, change));
+            return commit(replica.steps(next, false, origin)
+                    .commit(
+                            version == null
+                                    ? VersionChange.removal(requireNonNull(replaced), change)
+                                    : VersionChange.insertion(replaced, version, change),
+                            table::commit));
         });
     }
 
@@ -240,8 +254,7 @@ final class IncomingVersionMerge {
             return completedFuture(row);
         }
         BucketIndexEntry.forget(old, change);
-        change.remove(BucketIndexEntry.body(old.id()));
-        discard(VersionTransfer.blobs(old, stored.body()), change);
+
         if (!row.current().order().equals(old.order())) {
             change.remove(stored.older());
             return completedFuture(new BucketIndexEntry(row.current(), old.isNull() ? "" : row.olderNull()));
@@ -250,19 +263,7 @@ final class IncomingVersionMerge {
                 .thenApply(page -> row.withoutCurrent(page, change));
     }
 
-    private void discard(List<BlobRef> blobs, RowCompareAndSet change) {
-        if (!blobs.isEmpty()) {
-            GarbageEntry garbage = new GarbageEntry(ids.clock().steadyNow().plus(storage.garbageDelay()), blobs);
-            change.put(GarbageEntry.cell(ids.unique()), GarbageEntry.CODEC.toBytes(garbage));
-        }
-    }
-
-    private CompletableFuture<AttemptOutcome<Long>> commit(RowCompareAndSet change, Runnable committed) {
-        return table.commit(change).thenApply(held -> {
-            if (held) {
-                committed.run();
-            }
-            return AttemptOutcome.doneIf(held, BucketReplica.COMPLETE);
-        });
+    private static CompletableFuture<AttemptOutcome<Long>> commit(CompletableFuture<Boolean> committed) {
+        return committed.thenApply(held -> AttemptOutcome.doneIf(held, BucketReplica.COMPLETE));
     }
 }

@@ -121,7 +121,7 @@ public record ReplicatedVersionState(
     private void encode(Encoder out) {
         out.bytes(key).bool(version != null);
         if (version != null) {
-            out.put(ObjectVersion.CODEC, version.unpacked().withoutMoveMark()); // Each zone has its own packs, or none.
+            out.put(ObjectVersion.CODEC, version.forOtherZones());
         } else {
             out.string(id).string(order).string(locked);
         }

@@ -4,8 +4,11 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.storage.BlobRef;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.UploadedPart;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -17,17 +20,27 @@ import java.util.stream.Stream;
  */
 public record VersionTransfer(ReplicatedVersionState item, Bytes body, long first, List<Bytes> pieces) {
 
-    /** Identifies one piece (stripe) of an object's data, by its blob and its index within that blob. */
-    record BlobPieceId(BlobRef blob, long index) {
+    /**
+     * Identifies one piece (stripe) of an object's data, by its blob, its index there, and its position in the object's
+     * data.
+     */
+    record BlobPieceId(BlobRef blob, long index, long position) {
         int length() {
-            return (int) Math.min(blob.pieceBytes(), blob.length() - index * blob.pieceBytes());
+            return blob.lengthOfPiece(index);
         }
 
         /** Returns the pieces of blobs from the one with the number {@code first} on. */
         static Iterator<BlobPieceId> from(List<BlobRef> blobs, long first) {
-            return blobs.stream()
-                    .flatMap(blob ->
-                            java.util.stream.LongStream.range(0, blob.pieces()).mapToObj(i -> new BlobPieceId(blob, i)))
+            long[] starts = new long[blobs.size() + 1];
+            Arrays.setAll(
+                    starts, n -> n == 0 ? 0 : starts[n - 1] + blobs.get(n - 1).length());
+            return IntStream.range(0, blobs.size())
+                    .boxed()
+                    .flatMap(n -> LongStream.range(0, blobs.get(n).pieces())
+                            .mapToObj(i -> new BlobPieceId(
+                                    blobs.get(n),
+                                    i,
+                                    starts[n] + i * blobs.get(n).pieceBytes())))
                     .skip(first)
                     .iterator();
         }
@@ -39,7 +52,7 @@ public record VersionTransfer(ReplicatedVersionState item, Bytes body, long firs
      */
     static List<BlobRef> blobs(ObjectVersion version, Bytes body) {
         return version.content().place() == ObjectVersion.DataLayout.PARTS
-                ? UploadedPart.all(body).stream().map(UploadedPart::blob).toList()
+                ? UploadedPart.blobsOf(UploadedPart.all(body))
                 : Stream.ofNullable(version.content().blob()).toList();
     }
 }

@@ -1,0 +1,251 @@
+package io.spirula.rgw.storage;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.FutureFailures;
+import io.spirula.rgw.journal.DamagedJournalException;
+import io.spirula.rgw.journal.JournalCompaction;
+import io.spirula.rgw.journal.JournalEntry;
+import io.spirula.rgw.journal.JournalReader;
+import io.spirula.rgw.journal.PoolJournal;
+import io.spirula.rgw.store.GatewayStore;
+import io.spirula.rgw.store.RowCompareAndSet;
+import io.spirula.rgw.store.ScanPosition;
+import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.StoreRepair;
+import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableSection;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps the {@linkplain io.spirula.rgw.journal journal} of one bucket in step with its index. */
+public record BucketJournal(
+        GatewayStore store, StoragePools pools, IdGenerator ids, BlobReservations reservations, String bucketId) {
+    /** The number of commits in flight, which the driver joins into few writes. */
+    public static final int PARALLEL_COMMITS = 128;
+
+    /** The number of versions that are read at a time. A list of parts can take megabytes. */
+    private static final int STATES_PER_READ = 32;
+
+    private static final int BATCH_BYTES = 512 << 10;
+
+    /**
+     * A version whose state the journal is to get, if it still has a mark.
+     *
+     * @param garbage the entry of the blobs that its change has released, if any
+     */
+    public record Update(VersionName name, @Nullable JournalEntry garbage) {}
+
+    /**
+     * The outcome of one append.
+     *
+     * @param done the versions that the journal now has as they were during the call
+     * @param marks the changes that remove their marks
+     */
+    record Written(Set<VersionName> done, List<RowCompareAndSet> marks, boolean needsUpkeep) {}
+
+    public Table index() {
+        return store.table(Bucket.tableOf(bucketId));
+    }
+
+    private PoolJournal in(String place) {
+        return new PoolJournal(store, place, bucketId, ids.clock(), ids.random());
+    }
+
+    /** Returns the journal that gets the appends. It is in the pool of the storage class STANDARD. */
+    public CompletableFuture<PoolJournal> current() {
+        return pools.recent().thenApply(placement -> in(placement.place("STANDARD")));
+    }
+
+    /** Returns the journals of all pools, most of which do not exist. */
+    public List<PoolJournal> all() {
+        return store.repair().stream()
+                .flatMap(driver -> driver.places(pools.placement()).stream())
+                .map(this::in)
+                .toList();
+    }
+
+    public CompletableFuture<JournalReader> read(StoreRepair.RowRange range) {
+        return JournalReader.open(all(), range);
+    }
+
+    /** Returns the version of a key that has some data according to the journal. */
+    public CompletableFuture<Optional<RecordedVersion>> holder(Bytes key, Set<String> holds) {
+        List<RecordedVersion> found = new ArrayList<>();
+        return read(StoreRepair.RowRange.of(key, key))
+                .thenCompose(row -> row.eachPage(page -> completedFuture(found.addAll(page.stream()
+                        .flatMap(entry -> Stream.ofNullable(RecordedVersion.of(entry)))
+                        .filter(version ->
+                                version.data().stream().map(BlobRef::hold).anyMatch(holds::contains))
+                        .toList()))))
+                .thenApply(x -> found.stream().findFirst());
+    }
+
+    /** Creates the journal if it does not exist. */
+    public CompletableFuture<PoolJournal.Basis> open(PoolJournal journal) {
+        return journal.open(() -> reservations.note(bucketId));
+    }
+
+    /** Appends the states of as many of the first versions as fit into one batch. */
+    CompletableFuture<Written> write(List<Update> updates, Instant coveredUntil) {
+        return current()
+                .thenCompose(journal -> journal.find()
+                        // A deleted bucket must not get a journal again.
+                        .thenCompose(found -> found.map(CompletableFuture::completedFuture)
+                                .orElseGet(() -> index().read(
+                                                updates.getFirst().name.key(), List.of())
+                                        .thenCompose(x -> open(journal))))
+                        .thenCompose(basis -> readStates(updates)
+                                .thenCompose(states -> append(journal, basis, updates, states, coveredUntil))));
+    }
+
+    private CompletableFuture<Map<VersionName, VersionState>> readStates(List<Update> updates) {
+        Map<VersionName, Integer> garbageBytes = new LinkedHashMap<>();
+        updates.forEach(update ->
+                garbageBytes.merge(update.name, update.garbage == null ? 0 : update.garbage.size(), Integer::sum));
+        List<VersionName> names = List.copyOf(garbageBytes.keySet());
+        Map<VersionName, VersionState> states = new LinkedHashMap<>();
+        LongAdder bytes = new LongAdder();
+        return AsyncLoop.whileTrue(() -> VersionState.read(
+                                index(),
+                                names.subList(states.size(), Math.min(names.size(), states.size() + STATES_PER_READ)))
+                        .thenApply(read -> {
+                            for (VersionState state : read) {
+                                bytes.add(garbageBytes.getOrDefault(state.name(), 0)
+                                        + state.name().key().size()
+                                        + state.bytes());
+                                if (bytes.sum() > BATCH_BYTES && !states.isEmpty()) {
+                                    return false;
+                                }
+                                states.put(state.name(), state);
+                            }
+                            return states.size() < names.size();
+                        }))
+                .thenApply(x -> states);
+    }
+
+    private CompletableFuture<Written> append(
+            PoolJournal journal,
+            PoolJournal.Basis basis,
+            List<Update> updates,
+            Map<VersionName, VersionState> states,
+            Instant coveredUntil) {
+        List<JournalEntry> entries = new ArrayList<>();
+        states.values()
+                .forEach(state -> Stream.ofNullable(state.mark())
+                        .forEach(mark -> entries.add(state.toEntry(VersionName.timeOf(mark)))));
+        updates.stream()
+                .filter(update -> states.containsKey(update.name))
+                .flatMap(update -> Stream.ofNullable(update.garbage))
+                .forEach(entries::add);
+        Set<Bytes> keys = entries.stream().map(JournalEntry::key).collect(Collectors.toSet());
+        return journal.append(basis, entries, coveredUntil).thenApply(appended -> {
+            states.keySet()
+                    .removeIf(name ->
+                            keys.contains(name.key()) && !appended.keys().contains(name.key()));
+            List<RowCompareAndSet> marks = states.values().stream()
+                    .filter(state -> state.mark() != null && !state.isUnpacked())
+                    .map(state -> new RowCompareAndSet(state.name().key())
+                            .remove(state.name().markCell(), state.mark())
+                            .oneOfMany())
+                    .toList();
+            return new Written(states.keySet(), marks, appended.needsUpkeep());
+        });
+    }
+
+    CompletableFuture<Void> removeMarks(Written written) {
+        return AsyncLoop.each(written.marks, PARALLEL_COMMITS, index()::commit);
+    }
+
+    /** Merges the segments that are due, and writes the first checkpoint. */
+    public CompletableFuture<Void> compact() {
+        return current()
+                .thenCompose(journal -> new JournalCompaction(journal)
+                        .merge(false)
+                        .thenCompose(x -> journal.find())
+                        .thenCompose(
+                                found -> found.filter(basis -> !basis.status().isComplete())
+                                                .isPresent()
+                                        ? checkpoint(journal, false)
+                                        : completedFuture(false)))
+                .thenAccept(x -> {})
+                .exceptionallyCompose(FutureFailures.on(DamagedJournalException.class, this::rewrite));
+    }
+
+    /** Gives an index with versions its first checkpoint, unless it has one. */
+    public CompletableFuture<Void> completeIfNeeded() {
+        return current()
+                .thenCompose(journal -> journal.find()
+                        .thenCompose(found -> found.isPresent()
+                                ? found.get().status().isComplete() ? CompletableFuture.allOf() : compact()
+                                : ScanPosition.start(TableSection.CURRENT)
+                                        .scan(index(), 1)
+                                        .thenCompose(page -> page.entries().isEmpty()
+                                                ? CompletableFuture.allOf()
+                                                : open(journal).thenCompose(x -> compact()))))
+                .exceptionallyCompose(FutureFailures.on(DamagedJournalException.class, this::rewrite));
+    }
+
+    /** Writes the journal again if it has a head in another pool than the current one. */
+    public CompletableFuture<Void> moveIfMisplaced() {
+        return current()
+                .thenCompose(journal -> AsyncLoop.all(
+                        all(),
+                        other -> store.isSamePool(other.place(), journal.place())
+                                ? completedFuture(true)
+                                : other.find().thenApply(Optional::isEmpty)))
+                .exceptionallyCompose(FutureFailures.orElse(DamagedJournalException.class, false))
+                .thenCompose(isInPlace -> isInPlace ? CompletableFuture.allOf() : rewrite());
+    }
+
+    /** Writes the journal again from the index, in the current pool. */
+    public CompletableFuture<Void> rewrite() {
+        return AsyncLoop.each(all(), PoolJournal::discardIfDamaged)
+                .thenCompose(x -> current())
+                .thenCompose(journal -> open(journal).thenCompose(x -> checkpoint(journal, true)))
+                .thenAccept(isWritten -> {
+                    if (!isWritten) {
+                        throw new StoreException("another gateway is compacting the journal of a bucket index");
+                    }
+                });
+    }
+
+    /** Writes a checkpoint from the index, and then removes the journals that it makes obsolete in other pools. */
+    private CompletableFuture<Boolean> checkpoint(PoolJournal journal, boolean isRepair) {
+        Map<PoolJournal, PoolJournal.Basis> others = new LinkedHashMap<>();
+        return AsyncLoop.each(
+                        all().stream()
+                                .filter(other -> !store.isSamePool(other.place(), journal.place()))
+                                .toList(),
+                        other -> other.find().thenAccept(found -> found.ifPresent(basis -> others.put(other, basis))))
+                .thenCompose(x -> new JournalCompaction(journal)
+                        .checkpoint(() -> new IndexEntryStream(index(), ids, StoreRepair.RowRange.ALL, true), isRepair))
+                .thenCompose(isWritten -> AsyncLoop.each(
+                                isWritten ? others.entrySet() : Set.of(),
+                                other -> other.getKey().remove(other.getValue()))
+                        .thenApply(x -> isWritten));
+    }
+
+    /** Removes the journal of a deleted bucket. */
+    CompletableFuture<Void> remove() {
+        return AsyncLoop.each(
+                all(),
+                journal -> journal.find()
+                        .thenCompose(found -> AsyncLoop.each(found.stream().toList(), journal::remove))
+                        .exceptionallyCompose(FutureFailures.on(
+                                DamagedJournalException.class,
+                                () -> journal.discardIfDamaged().thenAccept(x -> {}))));
+    }
+}

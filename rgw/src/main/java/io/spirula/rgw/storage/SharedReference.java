@@ -1,0 +1,102 @@
+package io.spirula.rgw.storage;
+
+import static java.util.Objects.requireNonNull;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.rgw.backtrace.BlobAddress;
+import io.spirula.rgw.store.AttributeChange;
+import io.spirula.rgw.store.BlobStore;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * A copy's hold on the blobs of another version, which their anchor stores as an attribute.
+ *
+ * @param pieces the ends of the ranges of pieces that the copy needs, by their starts; see {@link BlobRef.Share}
+ * @param copy the encoded {@link RecordedVersion} that was about to be committed; empty for a part or a move
+ */
+public record SharedReference(
+        String name, String bucketId, Bytes key, Instant time, NavigableMap<Long, Long> pieces, Bytes copy) {
+    private static final String PREFIX = "rgw.ref.";
+
+    /** Returns the references among the attributes of a blob. */
+    public static List<SharedReference> in(Map<String, Bytes> attributes) {
+        return attributes.entrySet().stream()
+                .filter(attribute -> attribute.getKey().startsWith(PREFIX))
+                .map(attribute -> new Decoder(attribute.getValue())
+                        .struct(
+                                1,
+                                (in, version) -> new SharedReference(
+                                        attribute.getKey().substring(PREFIX.length()),
+                                        in.string(),
+                                        in.bytes(),
+                                        in.time(),
+                                        new TreeMap<>(in.map(Decoder::u64, Decoder::u64)),
+                                        in.bytes())))
+                .toList();
+    }
+
+    static String attribute(String name) {
+        return PREFIX + name;
+    }
+
+    /** Returns the joined ranges of pieces that some shared blobs of one anchor need. */
+    static NavigableMap<Long, Long> piecesOf(List<BlobRef> blobs) {
+        NavigableMap<Long, Long> ranges = new TreeMap<>();
+        blobs.forEach(blob -> {
+            long base = requireNonNull(blob.share()).firstPiece();
+            ranges.merge(base + blob.firstPiece(), base + blob.pieces(), Math::max);
+        });
+        return joined(ranges);
+    }
+
+    static NavigableMap<Long, Long> joined(NavigableMap<Long, Long> ranges) {
+        NavigableMap<Long, Long> joined = new TreeMap<>();
+        ranges.forEach((start, end) -> {
+            Map.Entry<Long, Long> last = joined.lastEntry();
+            joined.merge(last != null && last.getValue() >= start ? last.getKey() : start, end, Math::max);
+        });
+        return joined;
+    }
+
+    /** Returns whether joined ranges have a piece from {@code first} on and before {@code end}. */
+    static boolean hasAny(NavigableMap<Long, Long> ranges, long first, long end) {
+        Map.Entry<Long, Long> last = ranges.lowerEntry(end);
+        return last != null && last.getValue() > first;
+    }
+
+    Bytes toBytes() {
+        return new Encoder()
+                .struct(
+                        1,
+                        1,
+                        out -> out.string(bucketId)
+                                .bytes(key)
+                                .time(time)
+                                .map(pieces, (start, o) -> o.u64(start), (end, o) -> o.u64(end))
+                                .bytes(copy))
+                .toBytes();
+    }
+
+    /** Returns a range without data that stands for this reference in a fence. */
+    public BlobRef on(BlobAddress anchor) {
+        return new BlobRef(
+                anchor.place(), anchor.id(), 0, BlobStore.PIECE_BYTES, 0, new BlobRef.Share(anchor.id(), name, 0, 0));
+    }
+
+    public Optional<RecordedVersion> recorded() {
+        return copy.isEmpty() ? Optional.empty() : Optional.of(RecordedVersion.CODEC.fromBytes(copy));
+    }
+
+    /** Returns the change with which a rebuild keeps the failed copy from withdrawing this reference. */
+    public AttributeChange keeping() {
+        Bytes kept = new SharedReference(name, bucketId, key, time.plusNanos(1), pieces, copy).toBytes();
+        return new AttributeChange(Map.of(attribute(name), toBytes()), Map.of(attribute(name), kept), List.of());
+    }
+}

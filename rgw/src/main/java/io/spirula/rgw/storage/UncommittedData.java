@@ -1,0 +1,63 @@
+package io.spirula.rgw.storage;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.message.VersionReplacedException;
+import io.spirula.rgw.store.CellAddress;
+import io.spirula.rgw.store.RowCompareAndSet;
+import io.spirula.rgw.store.StoreException;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/** Data that a request has written or shared, and is about to commit. */
+final class UncommittedData {
+    private final String hold;
+    private final Instant deadline;
+    private final IdGenerator ids;
+    private boolean mayBeSent;
+
+    /**
+     * @param hold see {@link BlobRef#hold}
+     * @param deadline the time from which garbage collection may look for the data
+     */
+    UncommittedData(String hold, Instant deadline, IdGenerator ids) {
+        this.hold = hold;
+        this.deadline = deadline;
+        this.ids = ids;
+    }
+
+    /** Returns the cell whose entry fences the commit. */
+    CellAddress fence() {
+        return GarbageEntry.cell(hold);
+    }
+
+    /** Makes the change that uses the data fail if it was fenced. */
+    void adopt(RowCompareAndSet change) {
+        S3Error.SLOW_DOWN.throwIf(!ids.steadyNow().isBefore(deadline), "The upload has taken more than a day.");
+        mayBeSent = true;
+        change.expect(fence(), null);
+    }
+
+    /**
+     * Examines the {@link #fence} after a commit that has seemed to fail. Returns true if the data has been committed
+     * and released since, and fails with SlowDown if it was fenced.
+     */
+    boolean wasReleased(@Nullable Bytes stored) {
+        S3Error.SLOW_DOWN.throwIf(
+                stored != null && GarbageEntry.CODEC.fromBytes(stored).isOfUpload(fence()),
+                "The data was removed as garbage before its upload ended.");
+        return stored != null;
+    }
+
+    /** Returns whether the data is certainly not committed if its request has failed with an error. */
+    boolean isRefused(Throwable error) {
+        Throwable cause = Futures.cause(error);
+        return !mayBeSent
+                || cause instanceof S3Exception
+                || cause instanceof VersionReplacedException
+                || cause instanceof StoreException.Full
+                || cause instanceof StoreException.TableSealed;
+    }
+}
