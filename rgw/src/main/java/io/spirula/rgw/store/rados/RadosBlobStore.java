@@ -10,7 +10,6 @@ import io.spirula.librados.ObjectOperation;
 import io.spirula.librados.RawOperations;
 import io.spirula.librados.WriteOperation;
 import io.spirula.rgw.store.AttributeChange;
-import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreNameValidator;
 import io.spirula.rgw.store.StoreRepair;
@@ -33,7 +32,7 @@ record RadosBlobStore(
         RadosStoreContext context,
         Supplier<CompletableFuture<AsyncIoCtx>> pool,
         Supplier<CompletableFuture<Void>> fence)
-        implements BlobStore {
+        implements BlobPool {
     private static final int PARALLEL_REMOVALS = 16;
     private static final int LISTED_OBJECTS = 1000;
     private static final String FIRST_PIECE = ".0";
@@ -64,8 +63,8 @@ record RadosBlobStore(
                 data, () -> context.call(() -> operate(object, operation).thenCompose(x -> fence.get())));
     }
 
-    /** Implements {@link StoreRepair#attributes}. */
-    CompletableFuture<Map<String, Bytes>> attributes(String id, long index) {
+    @Override
+    public CompletableFuture<Map<String, Bytes>> attributes(String id, long index) {
         Bytes object = object(id, index);
         Map<String, Bytes> attributes = new TreeMap<>();
         return context.call(() -> pool.get()
@@ -75,8 +74,8 @@ record RadosBlobStore(
                 .thenApply(x -> attributes));
     }
 
-    /** Implements {@link StoreRepair#changeAttributes}, and with data {@link StoreRepair#replacePiece}. */
-    CompletableFuture<Boolean> change(String id, @Nullable Bytes data, AttributeChange change) {
+    @Override
+    public CompletableFuture<Boolean> change(String id, @Nullable Bytes data, AttributeChange change) {
         WriteOperation operation = expecting(change.expected());
         if (data != null) {
             operation.writeFull(data);
@@ -87,16 +86,16 @@ record RadosBlobStore(
                 .exceptionallyCompose(error -> doneIfGone(error).thenApply(x -> false)));
     }
 
-    /** Implements {@link StoreRepair#createPiece}. */
-    CompletableFuture<Boolean> create(String id, Bytes data, Map<String, Bytes> attributes) {
+    @Override
+    public CompletableFuture<Boolean> create(String id, Bytes data, Map<String, Bytes> attributes) {
         WriteOperation operation = new WriteOperation().create(true).writeFull(data);
         attributes.forEach(operation::setXattr);
         return context.call(() -> tryOperate(id, operation, Errno.EEXIST)
                 .thenCompose(isNew -> fence.get().thenApply(x -> isNew)));
     }
 
-    /** Implements {@link StoreRepair#removeFirstPiece}. */
-    CompletableFuture<Boolean> removeFirst(String id, Map<String, Bytes> expected) {
+    @Override
+    public CompletableFuture<Boolean> removeFirst(String id, Map<String, Bytes> expected) {
         return context.call(() -> tryOperate(id, expecting(expected).remove(), Errno.ECANCELED)
                 .exceptionallyCompose(error -> doneIfGone(error).thenApply(x -> true)));
     }
@@ -115,8 +114,8 @@ record RadosBlobStore(
                 .handle((result, error) -> RadosErrors.succeeded(error, refusal));
     }
 
-    /** Implements {@link StoreRepair#listBlobs}. */
-    CompletableFuture<StoreRepair.BlobPage> list(String prefix, Bytes cursor) {
+    @Override
+    public CompletableFuture<StoreRepair.BlobPage> list(String prefix, Bytes cursor) {
         ObjectCursor from = cursor.isEmpty() ? ObjectCursor.START : RawOperations.decodeCursor(cursor);
         return context.call(() -> pool.get()
                 .thenCompose(io -> io.list(from, LISTED_OBJECTS))

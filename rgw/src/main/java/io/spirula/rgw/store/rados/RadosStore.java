@@ -6,7 +6,6 @@ import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
-import io.spirula.common.store.LruMap;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.Uuid;
@@ -46,8 +45,7 @@ import java.util.function.Supplier;
  * no thread. Several gateways can use the same cluster.
  */
 public final class RadosStore implements GatewayStore {
-    private static final int KNOWN_TABLES = 10_000;
-    private static final int PARALLEL_FLUSHES = 16;
+
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
 
     private final RadosStoreContext context;
@@ -71,7 +69,7 @@ public final class RadosStore implements GatewayStore {
     private final RadosStoreUpgrade upgrade;
     private final RadosMetadataCopy metadataCopy;
 
-    private final Map<String, ShardMap> tables = new LruMap<>(KNOWN_TABLES);
+    private final ShardedTables tables;
 
     private RadosStore(
             Rados client,
@@ -81,12 +79,13 @@ public final class RadosStore implements GatewayStore {
             AsyncIoCtx control,
             DataBufferPool buffers) {
 
-        Resharder resharder = new Resharder(environment.reactor(), environment.random(), settings);
+        this.tables = new ShardedTables(environment.reactor(), environment.random(), settings, this::objects);
+        this.context = tables.context;
+        Resharder resharder = context.resharder();
         this.buffers = buffers;
         this.fsid = client.fsid();
         this.rados = client.async();
         this.osdMap = () -> ClusterAccess.osdMap(client);
-        this.context = new RadosStoreContext(environment.reactor(), environment.random(), settings, resharder);
         this.pools = pools;
         this.metaShards = new RadosShardOmapStore(
                 pool(GatewayPools.META), new ShardFence(ShardFence.Blocks.READS_AND_WRITES), this::admitWrite);
@@ -104,7 +103,7 @@ public final class RadosStore implements GatewayStore {
                         context.random(),
                         resharder.background(),
                         RadosErrors::of),
-                shardedTable(GatewayMetadata.ROOT),
+                tables.table(GatewayMetadata.ROOT),
                 control,
                 RadosCacheInvalidationChannel.OBJECT,
                 new CopyPools(
@@ -183,29 +182,25 @@ public final class RadosStore implements GatewayStore {
     @Override
     public CompletableFuture<Void> createTable(String name) {
         StoreNameValidator.check(name);
-        RadosTableLifecycle table = new RadosTableLifecycle(objects(name), name);
         return context.call(() -> name.equals(GatewayMetadata.ROOT)
                 ? metadataCopy
                         .requireOriginal()
                         .thenCompose(v -> upgrade.requireNoOldGateway())
-                        .thenCompose(v -> table.create())
+                        .thenCompose(v -> tables.create(name))
                         .thenCompose(v -> upgrade.raise())
-                : table.create());
+                : tables.create(name));
     }
 
     @Override
     public CompletableFuture<Void> dropTable(String name) {
         StoreNameValidator.check(name);
-        return context.call(() -> {
-            tables.remove(name);
-            return new RadosTableLifecycle(objects(name), name).drop();
-        });
+        return tables.drop(name);
     }
 
     @Override
     public Table table(String name) {
         StoreNameValidator.check(name);
-        return name.equals(GatewayMetadata.ROOT) ? metadataCopy.table() : shardedTable(name);
+        return name.equals(GatewayMetadata.ROOT) ? metadataCopy.table() : tables.table(name);
     }
 
     @Override
@@ -213,22 +208,10 @@ public final class RadosStore implements GatewayStore {
         return metadataCopy;
     }
 
-    private Table shardedTable(String name) {
-        return new RadosTable(context, () -> shardMap(name));
-    }
-
-    private ShardMap shardMap(String table) {
-        return tables.computeIfAbsent(table, this::newShardMap);
-    }
-
-    private ShardMap newShardMap(String table) {
-        return new ShardMap(
-                table, objects(table), context.random(), context.settings().shardBytes());
-    }
-
     @Override
     public Optional<StoreRepair> repair() {
-        return Optional.of(new RadosStoreRepair(context, this::newShardMap, this::shardMap, this::blobStore, osdMap));
+        return Optional.of(tables.repair(
+                this::blobStore, () -> GatewayPools.dataPools(osdMap.get()).keySet()));
     }
 
     @Override
@@ -343,10 +326,7 @@ public final class RadosStore implements GatewayStore {
     /** Publishes the last writes, which saves the other gateways a sweep. */
     private void flushSummaries() {
         try {
-            BlockingReactorCall.join(
-                    context.reactor(),
-                    () -> AsyncLoop.each(List.copyOf(tables.values()), PARALLEL_FLUSHES, ShardMap::flushSummary),
-                    FLUSH_TIMEOUT);
+            BlockingReactorCall.join(context.reactor(), tables::flushSummaries, FLUSH_TIMEOUT);
         } catch (StoreException | TimeoutException e) {
             context.resharder().background().failed("update the summaries of tables before closing", e);
         }

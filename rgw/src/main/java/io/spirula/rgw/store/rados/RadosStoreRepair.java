@@ -3,7 +3,6 @@ package io.spirula.rgw.store.rados;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
-import io.spirula.common.maps.OsdMap;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.AttemptOutcome;
 import io.spirula.rgw.store.AttributeChange;
@@ -40,8 +39,8 @@ record RadosStoreRepair(
         RadosStoreContext context,
         Function<String, ShardMap> newShardMap,
         Function<String, ShardMap> shardMap,
-        Function<String, RadosBlobStore> blobs,
-        Supplier<OsdMap> osdMap)
+        Function<String, BlobPool> blobs,
+        Supplier<Set<String>> dataPools)
         implements StoreRepair {
     private ShardInspection inspection(String table, boolean deep, Runnable afterShard) {
         return new ShardInspection(context.resharder(), newShardMap.apply(table), deep, afterShard);
@@ -222,7 +221,7 @@ record RadosStoreRepair(
     public List<String> places(StorageClassPlacement placement) {
         Set<String> pools = new TreeSet<>(placement.pools().values());
         pools.add(GatewayPools.DATA);
-        pools.addAll(GatewayPools.dataPools(osdMap.get()).keySet());
+        pools.addAll(dataPools.get());
         return pools.stream().map(StorageClassPlacement::placeOfPool).toList();
     }
 
