@@ -7,6 +7,7 @@ import io.spirula.librados.ListedObject;
 import io.spirula.librados.ObjectCursor;
 import io.spirula.librados.Rados;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
+import io.spirula.rgw.journal.PoolJournal;
 import io.spirula.rgw.packer.PackSettings;
 import io.spirula.rgw.storage.StorageUsage;
 import io.spirula.rgw.store.BlobStore;
@@ -344,14 +345,16 @@ final class GatewayWorkload {
                 .thenCompose(x -> last.gateway().storage().garbageCollector().collect(true))
                 .thenCompose(x -> comparePool(operator, dataPool, objects))
                 .thenCompose(x -> new PackCheck(this, objects).run(operator))
+                .thenCompose(x -> last.scrubJournals())
                 .thenCompose(x -> LostMetadataCheck.run(last.gateway()))
                 .thenCompose(x -> AsyncLoop.each(targets, target -> delete(client, target.path())))
                 .thenCompose(x -> compareUsage(last, Map.of()))
                 .thenCompose(x -> AsyncLoop.each(List.of(MAIN, FLEETING), bucket -> delete(client, bucket)))
                 .thenCompose(x -> last.gateway().storage().garbageCollector().collect(true))
-                .thenCompose(x -> comparePool(operator, dataPool, Map.of()))
-                .thenCompose(x -> new PackCheck(this, Map.of()).run(operator))
-                .thenCompose(x -> comparePool(operator, GatewayPools.INDEX, Map.of()));
+                .thenCompose(x -> AsyncLoop.each(
+                        List.of(dataPool, GatewayPools.INDEX),
+                        pool -> names(operator, pool)
+                                .thenAccept(names -> expect("the last objects of pool " + pool, List.of(), names))));
     }
 
     private static CompletableFuture<Void> delete(S3Client client, String path) {
@@ -448,24 +451,25 @@ final class GatewayWorkload {
 
     /**
      * Checks that a pool has exactly as many RADOS objects as the given S3 objects need, so that none has leaked.
-     * Earlier reads have shown that none is missing. {@link PackCheck} checks the packs.
+     * Earlier reads have shown that none is missing. {@link PackCheck} checks the packs, and a scrub the journals.
      */
     private static CompletableFuture<Void> comparePool(
             Rados operator, String pool, Map<WorkloadObject, ObjectContent> objects) {
         long expected =
                 objects.values().stream().mapToLong(ObjectContent::pieces).sum();
-        return operator.async()
-                .ioCtx(pool)
-                .thenCompose(io -> names(io.async(), ObjectCursor.START, new ArrayList<>()))
-                .thenAccept(names -> {
-                    if (names.stream()
-                                    .filter(name -> PackCheck.packOf(name) == null)
-                                    .count()
-                            != expected) {
-                        throw new SimulationFailure("pool " + pool + " has " + names + " instead of " + expected
-                                + " objects for " + objects.keySet());
-                    }
-                });
+        return names(operator, pool).thenAccept(names -> {
+            if (names.stream()
+                            .filter(name -> PackCheck.packOf(name) == null && !PoolJournal.isPart(name))
+                            .count()
+                    != expected) {
+                throw new SimulationFailure("pool " + pool + " has " + names + " instead of " + expected
+                        + " objects for " + objects.keySet());
+            }
+        });
+    }
+
+    private static CompletableFuture<List<String>> names(Rados operator, String pool) {
+        return operator.async().ioCtx(pool).thenCompose(io -> names(io.async(), ObjectCursor.START, new ArrayList<>()));
     }
 
     static CompletableFuture<List<String>> names(AsyncIoCtx io, ObjectCursor from, List<String> names) {

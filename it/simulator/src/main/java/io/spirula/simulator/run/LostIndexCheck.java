@@ -9,24 +9,27 @@ import io.spirula.rgw.packer.PackMaintenance;
 import io.spirula.rgw.repair.BucketIndexRepair;
 import io.spirula.rgw.repair.RepairProgress;
 import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.store.rados.GatewayPools;
 import io.spirula.simulator.SimulationFailure;
 import io.spirula.simulator.run.GatewayWorkload.ObjectContent;
 import io.spirula.simulator.run.GatewayWorkload.WorkloadObject;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The last step of the gateways' workload: removes some shards of the main bucket's index, and rebuilds them from the
- * backtraces that the faults have left. Before the rebuild, a key has its object or fails with a server error. After
- * it, a key has its object, or none if that was small, unpacked and in a lost shard or is reported as doubtful. No
- * deleted or replaced object may return.
+ * The last step of the gateways' workload: removes some shards of the main bucket's index, and rebuilds them. Before
+ * the rebuild, a key has its object or fails with a server error. The rebuild may undo only the last deletions that
+ * were not journaled yet, and the last uploads of small objects that were not packed yet.
  */
 final class LostIndexCheck {
     private final GatewayWorkload work;
@@ -36,11 +39,9 @@ final class LostIndexCheck {
     private final List<WorkloadObject> targets;
     private final Map<WorkloadObject, ObjectContent> objects;
     private final Set<WorkloadObject> unavailable = new HashSet<>();
-    private final Set<WorkloadObject> packed = new HashSet<>();
-    private final Set<Bytes> doubtful = new HashSet<>();
 
-    /** The objects that were written after the faults, about which a rebuild must have no doubt. */
-    private final Set<WorkloadObject> certain = new HashSet<>();
+    /** The earlier contents to which a rebuild may return each key. */
+    private final Map<WorkloadObject, List<Optional<ObjectContent>>> earlier = new HashMap<>();
 
     /**
      * Prepares the check of an idle workload.
@@ -61,8 +62,8 @@ final class LostIndexCheck {
                 .buckets()
                 .find("", GatewayWorkload.MAIN.substring(1))
                 .thenApply(Objects::requireNonNull)
-                .thenCompose(bucket -> leaveGarbage()
-                        .thenCompose(x -> AsyncLoop.each(targets, target -> noteIfPacked(bucket, target)))
+                .thenCompose(bucket -> packAndJournal(session)
+                        .thenCompose(x -> leaveGarbage())
                         .thenCompose(x -> loseShards(operator, bucket))
                         .thenCompose(x -> AsyncLoop.each(targets, this::readDamaged))
                         .thenCompose(x -> rebuild(bucket)));
@@ -79,10 +80,16 @@ final class LostIndexCheck {
                             if (random.nextBoolean()) {
                                 return put(writer, target);
                             }
-                            objects.remove(target);
+                            change(target, null);
                             return writer.client()
                                     .send("DELETE", target.path())
-                                    .thenAccept(answer -> answer.expect(204, "a DELETE"));
+                                    .thenAccept(answer -> answer.expect(204, "a DELETE"))
+                                    .thenCompose(y -> random.nextBoolean()
+                                            ? writer.gateway()
+                                                    .storage()
+                                                    .drainBacklog()
+                                                    .thenRun(() -> earlier.remove(target))
+                                            : CompletableFuture.allOf());
                         }))
                 .thenCompose(x -> {
                     if (writer == session) {
@@ -97,29 +104,26 @@ final class LostIndexCheck {
                 });
     }
 
+    private void change(WorkloadObject target, @Nullable ObjectContent content) {
+        earlier.computeIfAbsent(target, x -> new ArrayList<>()).add(Optional.ofNullable(objects.get(target)));
+        objects.compute(target, (x, old) -> content);
+    }
+
     private CompletableFuture<Void> put(SimGateway writer, WorkloadObject target) {
         ObjectContent content = work.newContent(random);
-        objects.put(target, content);
-        certain.add(target);
+        change(target, content);
+        if (content.pieces() > 0 || packsNewObjects) {
+            earlier.remove(target);
+        }
         return writer.client()
                 .send("PUT", target.path(), content.body())
                 .thenAccept(answer -> answer.expect(200, "a PUT"))
-                .thenCompose(_ -> packsNewObjects
-                        ? new PackMaintenance(
-                                        writer.gateway().buckets(),
-                                        writer.gateway().storage(),
-                                        writer.gateway().ids(),
-                                        work.packs)
-                                .runAllNow()
-                        : CompletableFuture.allOf());
+                .thenCompose(_ -> packsNewObjects ? packAndJournal(writer) : CompletableFuture.allOf());
     }
 
-    private CompletableFuture<Boolean> noteIfPacked(Bucket bucket, WorkloadObject target) {
-        return session.gateway()
-                .storage()
-                .objects(bucket)
-                .find(target.name(), null)
-                .thenApply(version -> version != null && version.content().slot() != null && packed.add(target));
+    private CompletableFuture<Void> packAndJournal(SimGateway on) {
+        GatewayStorageLayer gateway = on.gateway();
+        return new PackMaintenance(gateway.buckets(), gateway.storage(), gateway.ids(), work.packs).runAllNow();
     }
 
     private CompletableFuture<Void> loseShards(Rados operator, Bucket bucket) {
@@ -154,10 +158,7 @@ final class LostIndexCheck {
                 new RepairProgress(session.host(), line -> {}));
         return repair.rebuild(false)
                 .thenCompose(result -> repair.recount()
-                        .thenCompose(x -> repair.eachDoubtful(Bytes.EMPTY, doubt -> {
-                            doubtful.add(doubt.key());
-                            return repair.delete(doubt);
-                        }))
+                        .thenCompose(x -> repair.eachDoubtful(Bytes.EMPTY, repair::delete))
                         .thenCompose(x -> AsyncLoop.each(targets, target -> readRebuilt(target, result))));
     }
 
@@ -168,24 +169,26 @@ final class LostIndexCheck {
                     target + (wasLost ? " was served without its shard" : " failed with an intact shard") + "; lost: "
                             + result);
         }
-        ObjectContent content = objects.get(target);
-        boolean mayBeGone = wasLost
-                && content != null
-                && (content.pieces() == 0 && !packed.contains(target)
-                        || doubtful.contains(target.name()) && !certain.contains(target));
+
         return session.client().send("GET", target.path()).thenAccept(answer -> {
-            if (mayBeGone && answer.status() == 404) {
-                objects.remove(target);
-            }
+            earlier.getOrDefault(target, List.of()).stream()
+                    .filter(content -> wasLost && has(answer, content.orElse(null)))
+                    .forEach(content -> objects.compute(target, (x, old) -> content.orElse(null)));
             expectUnchanged(target, answer, "after the rebuild of its index");
         });
     }
 
+    private static boolean has(S3Client.BufferedResponse answer, @Nullable ObjectContent content) {
+        return content == null
+                ? answer.status() == 404
+                : answer.status() == 200
+                        && answer.etag().equals(content.etag())
+                        && answer.body().equals(content.body());
+    }
+
     private void expectUnchanged(WorkloadObject target, S3Client.BufferedResponse answer, String when) {
         ObjectContent content = objects.get(target);
-        if (content == null
-                ? answer.status() != 404
-                : answer.status() != 200 || !answer.body().equals(content.body())) {
+        if (!has(answer, content)) {
             throw new SimulationFailure(target + " is " + answer + " " + when + ", instead of "
                     + (content == null ? "missing" : content.etag()));
         }

@@ -15,6 +15,7 @@ import io.spirula.rgw.daemon.MainReactorCallbacks;
 import io.spirula.rgw.iam.CredentialLookup;
 import io.spirula.rgw.packer.PackMaintenance;
 import io.spirula.rgw.packer.Packer;
+import io.spirula.rgw.repair.JournalScrub;
 import io.spirula.rgw.s3.RequestTargetParser;
 import io.spirula.rgw.s3.S3Service;
 import io.spirula.rgw.s3.S3ServiceOptions;
@@ -168,7 +169,10 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
         compact();
     }
 
-    /** Maintains the packs now and then, and sometimes as the operator's command does, which respects no lease. */
+    /**
+     * Maintains the packs and scrubs the journals now and then, and sometimes as the operator's commands do, which
+     * respect no lease.
+     */
     private void compact() {
         host.schedule(Duration.ofMillis(random.nextInt(COMPACTION_MILLIS)), () -> {
             if (!stopped) {
@@ -177,16 +181,34 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
                         gateway().buckets(), gateway().storage(), gateway().ids(), work.packs);
                 mayInterruptSoon();
                 cluster.simulation()
-                        .whenDone(random.nextInt(3) == 0 ? packs.runAllNow() : packs.run(), (unused, error) -> {
-                            if (error != null && !(Futures.cause(error) instanceof StoreException)) {
-                                throw new SimulationFailure(
-                                        host + " cannot maintain packs: " + error, Futures.cause(error));
-                            }
-                            compacting = false;
-                            compact();
-                        });
+                        .whenDone(
+                                (random.nextInt(3) == 0 ? packs.runAllNow() : packs.run())
+                                        .thenCompose(_ ->
+                                                random.nextInt(4) == 0 ? scrubJournals() : CompletableFuture.allOf()),
+                                (unused, error) -> {
+                                    if (error != null && !(Futures.cause(error) instanceof StoreException)) {
+                                        throw new SimulationFailure(
+                                                host + " cannot maintain packs: " + error, Futures.cause(error));
+                                    }
+                                    compacting = false;
+                                    compact();
+                                });
             }
         });
+    }
+
+    /** Does the due scrubs of journals. Fails the run if the main bucket's journal differs from its index. */
+    CompletableFuture<Void> scrubJournals() {
+        JournalScrub scrub = new JournalScrub(
+                gateway().metadata(), gateway().storage(), gateway().ids());
+        return scrub.run()
+                .thenCompose(_ -> gateway().buckets().find("", GatewayWorkload.MAIN.substring(1)))
+                .thenCompose(bucket -> scrub.now(Objects.requireNonNull(bucket)))
+                .thenAccept(outcome -> {
+                    if (outcome != JournalScrub.Outcome.INTACT) {
+                        cluster.simulation().fail(new SimulationFailure("the scrub of a journal ends with " + outcome));
+                    }
+                });
     }
 
     /** Sometimes pauses or kills the gateway within the next round trips. An only gateway does not pause. */
@@ -234,7 +256,8 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
                 && inProgress == 0
                 && !collecting
                 && !compacting
-                && (packer == null || packer.backlogVersions() == 0);
+                && (packer == null || packer.backlogVersions() == 0)
+                && gateway().storage().backlog().orElseThrow().isIdle();
     }
 
     private void collect() {

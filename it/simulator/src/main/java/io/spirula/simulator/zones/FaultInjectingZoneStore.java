@@ -2,6 +2,8 @@ package io.spirula.simulator.zones;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
+import io.spirula.rgw.store.AttributeChange;
+import io.spirula.rgw.store.BlobAttributes;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.CacheInvalidationChannel;
 import io.spirula.rgw.store.CellAddress;
@@ -18,9 +20,9 @@ import io.spirula.rgw.store.VersionPage;
 import io.spirula.simulator.SimHost;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -147,7 +149,7 @@ record FaultInjectingZoneStore(GatewayStore store, SimZone zone, SimHost host, R
             @Override
             public CompletableFuture<Void> write(String id, long index, Bytes data, Map<String, Bytes> attributes) {
                 return call(true, () -> {
-                    zone.blobs.add(id);
+                    zone.blobs.computeIfAbsent(id, _ -> new TreeSet<>()).add(index);
                     return blobs.write(id, index, data, attributes);
                 });
             }
@@ -159,17 +161,50 @@ record FaultInjectingZoneStore(GatewayStore store, SimZone zone, SimHost host, R
 
             @Override
             public CompletableFuture<Void> remove(String id, long first, long end) {
+                return call(false, () -> blobs.remove(id, first, end).thenRun(() -> forget(id, first, end)));
+            }
+        };
+    }
+
+    private void forget(String id, long first, long end) {
+        zone.blobs.computeIfPresent(id, (_, pieces) -> {
+            pieces.subSet(first, Math.max(first, end)).clear();
+            return pieces.isEmpty() ? null : pieces;
+        });
+    }
+
+    @Override
+    public BlobAttributes attributes() {
+        if (store.repair().isEmpty()) {
+            return GatewayStore.super.attributes();
+        }
+        BlobAttributes blobs = store.attributes();
+        return new BlobAttributes() {
+            @Override
+            public CompletableFuture<Map<String, Bytes>> attributes(String place, String id) {
+                return call(false, () -> blobs.attributes(place, id));
+            }
+
+            @Override
+            public CompletableFuture<Boolean> changeAttributes(String place, String id, AttributeChange change) {
+                return call(false, () -> blobs.changeAttributes(place, id, change));
+            }
+
+            @Override
+            public CompletableFuture<Boolean> removeFirstPiece(String place, String id, Map<String, Bytes> expected) {
                 return call(
                         false,
-                        () -> blobs.remove(id, first, end)
-                                .thenRun(() -> zone.blobs.removeAll(first == 0 ? List.of(id) : List.of())));
+                        () -> blobs.removeFirstPiece(place, id, expected).thenApply(isGone -> {
+                            forget(id, 0, isGone ? 1 : 0);
+                            return isGone;
+                        }));
             }
         };
     }
 
     @Override
     public Optional<StoreRepair> repair() {
-        return store.repair(); // The attributes of blobs get no faults.
+        return store.repair(); // The heads of journals get no faults.
     }
 
     @Override

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
 import io.spirula.common.stream.AsyncLoop;
+import io.spirula.rgw.journal.PoolJournal;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.VersionReplacedException;
 import io.spirula.rgw.packer.PackMaintenance;
@@ -308,7 +309,8 @@ final class MultisiteSimulationRun {
             ZoneContents contents = zone == first ? expected : ZoneContents.read(realm, zone, clients);
             String difference = contents.difference(expected);
             require(difference.isEmpty(), "zones " + zone.name + " and a differ: " + difference);
-            List<String> unused = new ArrayList<>(zone.blobs);
+            List<String> unused = new ArrayList<>(zone.blobs.keySet());
+            unused.removeIf(PoolJournal::isPart);
             unused.removeAll(contents.blobs());
             require(unused.isEmpty(), "zone " + zone.name + " has blobs that no version uses: " + unused);
         }

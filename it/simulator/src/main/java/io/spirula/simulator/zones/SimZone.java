@@ -30,9 +30,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -54,8 +54,8 @@ final class SimZone {
     final List<GatewayHost> gateways = new ArrayList<>();
     final @Nullable SimCluster cluster;
 
-    /** The ids of the blobs in the store. */
-    final SortedSet<String> blobs = new TreeSet<>();
+    /** The numbers of the pieces in the store, by the ids of their blobs. */
+    final SortedMap<String, SortedSet<Long>> blobs = new TreeMap<>();
 
     /** The name of the zone group that this zone joins. */
     String group = "group";

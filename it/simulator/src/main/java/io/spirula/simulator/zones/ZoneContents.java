@@ -3,12 +3,14 @@ package io.spirula.simulator.zones;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.ByteAccumulator;
 import io.spirula.rgw.crypt.DataKey;
+import io.spirula.rgw.storage.BlobRef;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketObjects;
 import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.ObjectAttributeNames;
 import io.spirula.rgw.storage.ObjectListing;
 import io.spirula.rgw.storage.ObjectVersion;
+import io.spirula.rgw.storage.SharedData;
 import io.spirula.rgw.storage.StorageUsage;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.TableSection;
@@ -71,11 +73,12 @@ record ZoneContents(List<String> lines, Set<String> ids, Set<String> blobs) {
             if (!data.equals(clients.contents.getOrDefault(version.etag(), Bytes.EMPTY))) {
                 throw new SimulationFailure(name + " has other data than its client sent");
             }
-            Stream.ofNullable(version.content().blob()).forEach(blob -> blobs.add(blob.id()));
+            List<BlobRef> used =
+                    realm.await(objects.recorded(entry.key(), version)).blobs();
+            used.forEach(blob -> blobs.add(blob.id()));
+            SharedData.anchorsOf(used).forEach(anchor -> blobs.add(anchor.id()));
             Stream.ofNullable(version.content().slot())
                     .forEach(slot -> blobs.add(slot.pack().id()));
-            realm.await(objects.parts(entry.key(), version))
-                    .forEach(part -> part.blobs().forEach(blob -> blobs.add(blob.id())));
         }
         StorageUsage counted = realm.await(objects.usage());
         if (counted.objects() != usage.objects() || counted.bytes() != usage.bytes()) {
