@@ -23,10 +23,12 @@ import io.spirula.rgw.store.RowCompareAndSet;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +56,10 @@ final class KeyRestoration {
     private final Bytes key;
     private final Map<String, BlobRef> unclaimed = new LinkedHashMap<>();
     private final Map<String, Known> known = new HashMap<>();
+
+    /** The holds of the journal's versions. */
+    private final Set<String> held = new HashSet<>();
+
     private @Nullable BucketIndexEntry entry;
 
     /** The null version, which is written last, because a late upload may replace it. */
@@ -95,6 +101,10 @@ final class KeyRestoration {
         }
         JournaledGarbage garbage = JournaledGarbage.of(next);
         if (garbage != null) {
+            // A gateway may have journaled the garbage of a change that an earlier rebuild has undone.
+            if (garbage.blobs().stream().map(BlobRef::hold).anyMatch(held::contains)) {
+                return CompletableFuture.allOf();
+            }
             claim(garbage.blobs());
             return discard(garbage.blobs(), garbage.deleted());
         }
@@ -105,6 +115,7 @@ final class KeyRestoration {
         if (recorded == null) {
             return CompletableFuture.allOf();
         }
+        recorded.data().forEach(blob -> held.add(blob.hold()));
         // A full pool has removed deleted data before the journal had its deletion.
         boolean wasFound = claim(recorded.data());
         return (wasFound ? completedFuture(true) : FoundData.exists(range.store(), recorded)).thenCompose(exists -> {
