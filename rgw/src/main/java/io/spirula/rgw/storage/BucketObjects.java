@@ -214,8 +214,11 @@ public final class BucketObjects {
             SharedCopy copy, String storageClass, Supplier<CompletableFuture<T>> commit) {
         requireSpace(storageClass);
         return copy.isWorthwhile(store.placement().place(storageClass))
-                .thenCompose(
-                        shares -> shares ? commit.get().thenApply(Optional::of) : completedFuture(Optional.empty()));
+                .thenCompose(shares -> shares
+                        ? storage.requireJournal(bucket.id())
+                                .thenCompose(x -> commit.get())
+                                .thenApply(Optional::of)
+                        : completedFuture(Optional.empty()));
     }
 
     /**

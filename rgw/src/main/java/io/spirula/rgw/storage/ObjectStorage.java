@@ -2,7 +2,10 @@ package io.spirula.rgw.storage;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.spirula.common.store.LruMap;
+import io.spirula.common.stream.FutureFailures;
 import io.spirula.common.stream.ReactorLink;
+import io.spirula.rgw.journal.DamagedJournalException;
 import io.spirula.rgw.keyring.KeySetStore;
 import io.spirula.rgw.pack.PackedBodyCache;
 import io.spirula.rgw.store.ActiveDownloads;
@@ -13,7 +16,9 @@ import io.spirula.rgw.store.ThrottledTable;
 import io.spirula.rgw.stream.UserThrottle;
 import io.spirula.rgw.stream.WorkerPool;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +42,7 @@ public final class ObjectStorage {
     /** Empty for a driver whose indexes need no journal. */
     private final Optional<JournalBacklog> backlog;
 
+    private final Map<String, Boolean> bucketsWithJournals = Collections.synchronizedMap(new LruMap<>(10_000));
     private final RowUpdateQueues queues;
     private final ActiveDownloads downloads;
     private final PackedBodyCache packedBodies;
@@ -157,13 +163,19 @@ public final class ObjectStorage {
         return new BucketJournal(store, pools, ids, reservations, bucketId);
     }
 
-    /** A rebuild restores only the uploads that are younger than the bucket's journal. */
     private void startJournal(String bucketId) {
+        data.background().start("create the journal of a bucket index", () -> requireJournal(bucketId));
+    }
+
+    /** Creates a bucket's journal, because a rebuild restores only the uploads and copies that are younger than it. */
+    CompletableFuture<Void> requireJournal(String bucketId) {
         BucketJournal journal = journal(bucketId);
-        backlog.ifPresent(unused -> data.background()
-                .start(
-                        "create the journal of a bucket index",
-                        () -> journal.current().thenCompose(journal::open)));
+        return backlog.isEmpty() || bucketsWithJournals.containsKey(bucketId)
+                ? CompletableFuture.allOf()
+                : journal.current()
+                        .thenCompose(journal::open)
+                        .thenAccept(x -> bucketsWithJournals.put(bucketId, true))
+                        .exceptionallyCompose(FutureFailures.ignoring(DamagedJournalException.class));
     }
 
     /** Makes sure that a bucket's journal has the present states of some versions. */
