@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.pack.PackTask;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketJournal;
@@ -15,6 +16,7 @@ import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.IntactShardScan;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.SparseScanTable;
+import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.DeferredFailure;
@@ -92,7 +94,9 @@ final class MarkPass {
                                         states.stream()
                                                 .filter(state -> !state.isUnpacked())
                                                 .map(VersionState::name)
-                                                .toList())));
+                                                .toList())
+                                // The marks wait until the pool has space for the journal.
+                                .exceptionallyCompose(FutureFailures.ignoring(StoreException.Full.class))));
     }
 
     /** Removes the notes of release 0.2. The first checkpoint marks the versions that they have listed as unpacked. */

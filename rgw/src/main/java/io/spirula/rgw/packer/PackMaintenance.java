@@ -35,7 +35,6 @@ public record PackMaintenance(BucketRegistry buckets, ObjectStorage storage, IdG
         return eachBucket(bucket -> storage.journal(bucket.bucketId())
                 .completeIfNeeded()
                 .exceptionallyCompose(FutureFailures.ignoring(StoreException.Full.class))
-                .thenCompose(unused -> storage.garbageCollector().collectSlots(bucket.bucketId()))
                 .thenCompose(unused -> run(bucket, true))
                 // The first pass may have queued tasks before its own position.
                 .thenCompose(unused -> new PackQueuePass(bucket, true).run()));
@@ -71,7 +70,11 @@ public record PackMaintenance(BucketRegistry buckets, ObjectStorage storage, IdG
 
     /** The queue is served even if the marks fail, because packing may need the space that compaction frees. */
     private CompletableFuture<Void> run(BucketPacks bucket, boolean evenIfNotDue) {
-        CompletableFuture<Void> marks = new MarkPass(bucket, evenIfNotDue).run();
+        // A full pool cannot wait for the next collection of garbage.
+        CompletableFuture<Void> marks = (evenIfNotDue || bucket.isAnyPoolFull()
+                        ? storage.garbageCollector().collectSlots(bucket.bucketId())
+                        : CompletableFuture.allOf())
+                .thenCompose(unused -> new MarkPass(bucket, evenIfNotDue).run());
         return marks.handle((unused, error) -> true)
                 .thenCompose(unused -> new PackQueuePass(bucket, evenIfNotDue).run())
                 .thenCompose(unused -> marks);

@@ -191,6 +191,7 @@ public record BucketIndexRepair(
                                     status.map(JournalStatus::lateFrom).orElse(Instant.MAX));
                             return AsyncLoop.map(ranges, range -> restore(journal, scan, range, evidence))
                                     .thenCompose(counts -> (isIntact ? journal.completeIfNeeded() : journal.rewrite())
+                                            .exceptionallyCompose(FutureFailures.ignoring(StoreException.Full.class))
                                             .thenCompose(x -> journal.current())
                                             .thenCompose(current -> current.updateStatus(
                                                     now -> Optional.of(now.rebuiltAt(ids.steadyNow()))))
