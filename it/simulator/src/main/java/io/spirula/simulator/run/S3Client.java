@@ -20,6 +20,7 @@ import io.spirula.simulator.SimulationFailure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -132,7 +133,7 @@ record S3Client(SimHost host, RandomGenerator random, S3Service service) {
 
     /** Returns the lines of the x-amz headers in the text that is signed. */
     private static String amzHeaders(Headers all) {
-        Set<String> lines = new TreeSet<>();
+        Set<String> lines = new TreeSet<>(Comparator.comparing(line -> line.substring(0, line.indexOf(':'))));
         all.forEach((name, value) -> lines.add(name + ":" + value + "\n"));
         lines.removeIf(line -> !line.startsWith("x-amz-"));
         return String.join("", lines);

@@ -18,6 +18,7 @@ import io.spirula.rgw.auth.Authenticator;
 import io.spirula.rgw.backtrace.BlobAddress;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.iam.CredentialLookup;
+import io.spirula.rgw.journal.PoolJournal;
 import io.spirula.rgw.pack.PackSlot;
 import io.spirula.rgw.pack.PackStore;
 import io.spirula.rgw.pack.PackTask;
@@ -25,6 +26,7 @@ import io.spirula.rgw.pack.PackedBodyCache;
 import io.spirula.rgw.packer.PackMaintenance;
 import io.spirula.rgw.packer.PackSettings;
 import io.spirula.rgw.packer.Packer;
+import io.spirula.rgw.repair.JournalScrub;
 import io.spirula.rgw.s3.RequestTargetParser;
 import io.spirula.rgw.s3.S3Service;
 import io.spirula.rgw.s3.S3ServiceOptions;
@@ -35,8 +37,12 @@ import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.store.BlobStore;
+import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
+import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.StorageClassPlacement;
+import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.rados.GatewayPools;
 import io.spirula.rgw.store.rados.RadosStore;
 import io.spirula.rgw.store.rados.RadosStoreSettings;
@@ -165,6 +171,7 @@ class PackTest {
     /** Runs the periodic work after some time. */
     private void maintainAfter(int seconds) {
         simulation.runFor(Duration.ofSeconds(seconds));
+        get(s3.layer.storage().garbageCollector().collectKnown());
         get(s3.packs.run());
     }
 
@@ -184,8 +191,10 @@ class PackTest {
         return get(operator.async().ioCtx(name)).async();
     }
 
+    /** Lists a pool without the journals. */
     private List<Bytes> names(String pool) {
         return get(GatewayWorkload.names(pool(pool), ObjectCursor.START, new ArrayList<>())).stream()
+                .filter(name -> !PoolJournal.isPart(name))
                 .map(Bytes::of)
                 .toList();
     }
@@ -219,7 +228,7 @@ class PackTest {
     }
 
     private String loseAndRebuildIndex() {
-        simulation.runFor(Duration.ofMillis(200));
+        simulation.runFor(Duration.ofSeconds(5)); // The journal has all changes by then.
         names(GatewayPools.INDEX).forEach(name -> get(pool(GatewayPools.INDEX).remove(name)));
         return check();
     }
@@ -499,7 +508,8 @@ class PackTest {
         BlobAddress pack = slot("key49").pack();
 
         IntStream.range(10, 30).forEach(i -> delete("key" + i));
-        maintainAfter(10);
+        simulation.runFor(Duration.ofSeconds(10));
+        get(s3.packs.run()); // It does not wait for the next collection of garbage.
 
         assertThat(slot("key49").pack())
                 .as("the pack, which only a full pool keeps")
@@ -517,6 +527,7 @@ class PackTest {
         putAndPack(40);
         IntStream.range(10, 18).forEach(i -> delete("key" + i));
         simulation.runFor(Duration.ofSeconds(70));
+        get(s3.layer.storage().garbageCollector().collectKnown());
         get(packs.run());
         get(packs.run());
         int before = contents(GatewayPools.DATA).size();
@@ -655,6 +666,25 @@ class PackTest {
     }
 
     @Test
+    void theFirstCheckpointMarksTheUnpackedVersionsOfOlderReleases() {
+        IntStream.range(0, 50).forEach(i -> put("key" + i));
+        Table index = s3.layer.storage().index(bucket());
+        get(ScanPosition.start(TableSection.MARK).scan(index, 1000))
+                .entries()
+                .forEach(mark -> get(index.commit(
+                        new RowCompareAndSet(mark.row()).remove(new CellAddress(TableSection.MARK, mark.column())))));
+        maintainAfter(10);
+        assertThat(names(GatewayPools.DATA)).isEmpty();
+
+        get(new JournalScrub(s3.layer.metadata(), s3.layer.storage(), s3.layer.ids()).run());
+        maintainAfter(10);
+
+        assertThat(stored.keySet()).noneMatch(key -> find(key).isUnpacked());
+        assertThat(loseAndRebuildIndex()).doesNotContain("doubtful");
+        assertExactlyTheStoredObjects();
+    }
+
+    @Test
     void theGarbageCollectorRemovesThePacksOfADeletedBucket() {
         putAndPack(60);
         List.copyOf(stored.keySet()).forEach(this::delete);
@@ -662,7 +692,8 @@ class PackTest {
 
         get(s3.layer.storage().garbageCollector().collect(false));
 
-        assertThat(names(GatewayPools.DATA)).isEmpty();
+        assertThat(get(pool(GatewayPools.DATA).list(ObjectCursor.START, 10)).objects())
+                .isEmpty();
         assertThat(names(GatewayPools.INDEX)).isEmpty();
     }
 
@@ -719,8 +750,9 @@ class PackTest {
         String erased = requireNonNull(stored.get("key11")).hex();
         delete("key11");
 
-        maintainAfter(10);
-        maintainAfter(100);
+        for (int seconds : List.of(10, 100)) {
+            assertThatThrownBy(() -> maintainAfter(seconds)).hasMessageContaining("the pool 'cold' is full");
+        }
 
         assertThat(contents(GatewayPools.DATA).hex().contains(erased)).isFalse();
         assertExactlyTheStoredObjects();

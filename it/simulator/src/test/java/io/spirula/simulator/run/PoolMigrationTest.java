@@ -18,6 +18,7 @@ import io.spirula.rgw.admin.BucketCheck;
 import io.spirula.rgw.admin.GatewayMetadataBackup;
 import io.spirula.rgw.auth.Authenticator;
 import io.spirula.rgw.iam.CredentialLookup;
+import io.spirula.rgw.journal.PoolJournal;
 import io.spirula.rgw.migration.PoolMigration;
 import io.spirula.rgw.packer.PackMaintenance;
 import io.spirula.rgw.s3.RequestTargetParser;
@@ -137,6 +138,11 @@ class PoolMigrationTest {
         return get(GatewayWorkload.names(pool(pool), ObjectCursor.START, new ArrayList<>()));
     }
 
+    /** Lists a pool without the journals. */
+    private List<String> dataIn(String pool) {
+        return names(pool).stream().filter(name -> !PoolJournal.isPart(name)).toList();
+    }
+
     private PoolMigration plan(String storageClass, String pool) {
         GatewayStorageLayer own = get(SimMigration.open(cluster, tool));
         own.storage().observe((_, _, _, _, _, _) -> {
@@ -160,6 +166,7 @@ class PoolMigrationTest {
     }
 
     private String loseAndRebuildIndex() {
+        get(gateway.storage().drainBacklog());
         names(GatewayPools.INDEX).forEach(name -> get(pool(GatewayPools.INDEX).remove(Bytes.of(name))));
         return check(Map.of());
     }
@@ -196,9 +203,9 @@ class PoolMigrationTest {
         assertThat(send("GET", "?versions", Bytes.EMPTY).body()).isEqualTo(listing);
         get(operator.async().deletePool(OLD));
         completion.run();
-        List<String> moved = names(NEW);
+        List<String> moved = dataIn(NEW);
         get(migrate(NEW));
-        assertThat(names(NEW)).isEqualTo(moved).hasSize(stored.size());
+        assertThat(dataIn(NEW)).isEqualTo(moved).hasSize(stored.size());
         assertThat(cluster.osdMap().poolId(OLD)).isNegative();
         listing = send("GET", "?versions", Bytes.EMPTY).body();
         assertThat(loseAndRebuildIndex()).doesNotContain("doubtful");
@@ -225,10 +232,11 @@ class PoolMigrationTest {
         Bytes data = data(1000);
         stored.put("/small", data);
         send("PUT", "/small", data);
+        simulation.runFor(Duration.ofMinutes(2));
         // The packing fails, and the pass over the queue then takes the pack over.
-        assertThatThrownBy(
-                        () -> get(new PackMaintenance(gateway.buckets(), gateway.storage(), gateway.ids()).runAllNow()))
-                .hasMessageContaining("another pool");
+        PackMaintenance packs = new PackMaintenance(gateway.buckets(), gateway.storage(), gateway.ids());
+        assertThatThrownBy(() -> get(packs.sweepMarks())).hasMessageContaining("another pool");
+        get(packs.runAllNow());
         get(operator.async().deletePool(OLD));
         assertAllReadable();
     }
@@ -280,7 +288,54 @@ class PoolMigrationTest {
         host.execute(() -> delay.complete(null));
         get(deletion);
         get(gateway.storage().garbageCollector().collect(true));
-        assertThat(names(NEW)).isEmpty();
+        assertThat(dataIn(NEW)).isEmpty();
+    }
+
+    @Test
+    void doubtfulObjectsStayDoubtfulAndRestorable() {
+        put("/whole");
+        upload("/parts").run();
+        upload("/open");
+        simulation.runFor(Duration.ofSeconds(5));
+        // Without the run of its checkpoint, the journal proves nothing.
+        get(gateway.storage().journal(bucket.id()).rewrite());
+        send("PUT", "/parts?acl", Bytes.EMPTY, "x-amz-acl", "public-read");
+        names(OLD).stream()
+                .filter(name -> name.contains("_jr"))
+                .forEach(run -> get(pool(OLD).remove(Bytes.of(run))));
+        assertThat(loseAndRebuildIndex()).contains("\"num_doubtful_objects\":3");
+
+        get(migrate(NEW));
+
+        assertThat(names(OLD)).isEmpty();
+        assertThat(check(Map.of())).contains("change_interrupted", "unclaimed_data", "\"num_doubtful_objects\":3");
+        check(Map.of("doubtful", "restore"));
+        assertAllReadable();
+        assertThat(loseAndRebuildIndex()).contains("unclaimed_data", "\"num_doubtful_objects\":1");
+        assertAllReadable();
+    }
+
+    @Test
+    void sharedDataMovesOnceAndTheJournalsFollow() {
+        put("/source");
+        get(client.send("PUT", "/other")).expect(200, "a bucket's creation");
+        Bytes data = requireNonNull(stored.get("/source"));
+        for (String path : List.of("/bkt/copy", "/bkt/renamed", "/other/copy")) {
+            get(client.send("PUT", path, Bytes.EMPTY, "x-amz-copy-source", "/bkt/source"))
+                    .expect(200, path);
+        }
+        List.of("/copy", "/renamed").forEach(path -> stored.put(path, data));
+
+        get(migrate(NEW));
+
+        assertThat(names(OLD)).isEmpty();
+        assertThat(dataIn(NEW)).hasSize(1);
+        assertThat(names(NEW)).filteredOn(name -> name.contains("_jh")).hasSize(2);
+        assertThat(get(client.send("GET", "/other/copy")).body()).isEqualTo(data);
+        get(client.send("DELETE", "/other/copy")).expect(204, "a deletion");
+        get(gateway.storage().garbageCollector().collect(true));
+        assertThat(loseAndRebuildIndex()).doesNotContain("doubtful");
+        assertAllReadable();
     }
 
     @Test
@@ -308,8 +363,8 @@ class PoolMigrationTest {
         }
         get(new PackMaintenance(gateway.buckets(), gateway.storage(), gateway.ids()).runAllNow());
         get(plan("GLACIER", NEW).run(Duration.ZERO));
-        assertThat(names(OLD)).hasSize(1);
-        assertThat(names(NEW)).hasSize(1);
+        assertThat(dataIn(OLD)).hasSize(1);
+        assertThat(dataIn(NEW)).hasSize(1);
         get(migrate(NEW));
         assertThat(names(OLD)).isEmpty();
         assertThat(loseAndRebuildIndex()).doesNotContain("doubtful");
@@ -322,15 +377,15 @@ class PoolMigrationTest {
         put("/cold", "x-amz-storage-class", "GLACIER");
         get(plan("GLACIER", NEW).run(Duration.ZERO));
         put("/later");
-        assertThat(names(OLD)).hasSize(2);
-        assertThat(names(NEW)).hasSize(1);
+        assertThat(dataIn(OLD)).hasSize(2);
+        assertThat(dataIn(NEW)).hasSize(1);
         assertAllReadable();
     }
 
     @Test
     void damagedAndUnknownDataAreReportedAndKept() {
         put("/damaged");
-        get(pool(OLD).writeFull(Bytes.of(names(OLD).getFirst()), data(1)));
+        get(pool(OLD).writeFull(Bytes.of(dataIn(OLD).getFirst()), data(1)));
         get(pool(OLD).writeFull(Bytes.of("unknown"), data(1)));
         put("/intact");
         assertThatThrownBy(() -> get(migrate(NEW))).hasMessageContaining("1 objects cannot be read");
@@ -338,7 +393,7 @@ class PoolMigrationTest {
         send("DELETE", "/damaged", Bytes.EMPTY);
         assertThatThrownBy(() -> get(migrate(NEW))).hasMessageContaining("no bucket index lists");
         assertThat(names(OLD)).containsExactly("unknown");
-        assertThat(names(NEW)).hasSize(1);
+        assertThat(dataIn(NEW)).hasSize(1);
     }
 
     /** Lowers the full ratio until a migration has about this much room. */
@@ -358,7 +413,7 @@ class PoolMigrationTest {
         leaveRoom(1500 << 10);
         CompletableFuture<Void> migration = migrate(NEW);
         while (!migration.isDone()) {
-            assertThat(names(NEW).size() + names(OLD).size()).isLessThanOrEqualTo(5);
+            assertThat(dataIn(NEW).size() + dataIn(OLD).size()).isLessThanOrEqualTo(5);
             simulation.runFor(Duration.ofSeconds(1));
         }
         get(migration);
@@ -381,7 +436,7 @@ class PoolMigrationTest {
     @Test
     void aCanceledUploadLosesItsRecordBeforeItsData() {
         put("/key");
-        Bytes piece = Bytes.of(names(OLD).getFirst());
+        Bytes piece = Bytes.of(dataIn(OLD).getFirst());
         // The copy has the record of an upload that is about to commit.
         WriteOperation copy = new WriteOperation().writeFull(data(100));
         get(pool(OLD).xattrs(piece)).forEach((name, value) -> copy.setXattr(name.utf8(), value));

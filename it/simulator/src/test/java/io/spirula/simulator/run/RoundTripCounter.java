@@ -1,6 +1,7 @@
 package io.spirula.simulator.run;
 
 import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.store.BlobAttributes;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.StoreRepair;
@@ -39,7 +40,7 @@ final class RoundTripCounter {
 
     private <T> T watch(Class<T> type, T target) {
         InvocationHandler handler = (proxy, method, args) -> {
-            dataWrites += method.getName().matches("write|changeAttributes") ? 1 : 0;
+            dataWrites += method.getName().matches("write|(write|create|replace)Piece|changeAttributes") ? 1 : 0;
             try {
                 return watchResult(method.invoke(target, args), args);
             } catch (InvocationTargetException e) {
@@ -53,6 +54,7 @@ final class RoundTripCounter {
         return switch (result) {
             case Table table when !args[0].equals(GatewayMetadata.ROOT) -> watch(Table.class, table);
             case BlobStore blobs -> watch(BlobStore.class, blobs);
+            case BlobAttributes attributes -> watch(BlobAttributes.class, attributes);
             case Optional<?> value
             when value.orElse(null) instanceof StoreRepair repair -> Optional.of(watch(StoreRepair.class, repair));
             case CompletableFuture<?> call -> count(call);

@@ -13,10 +13,12 @@ import io.spirula.it.support.Tier;
 import io.spirula.rgw.admin.GatewayMetadataBackup;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.crypt.DataKey;
+import io.spirula.rgw.journal.PoolJournal;
 import io.spirula.rgw.keyring.KeyPurpose;
 import io.spirula.rgw.keyring.KeyRing;
 import io.spirula.rgw.keyring.KeySet;
 import io.spirula.rgw.keyring.RingKey;
+import io.spirula.rgw.pack.PackSlot;
 import io.spirula.rgw.rotation.KeyRingUpkeep;
 import io.spirula.rgw.rotation.KeyRotation;
 import io.spirula.rgw.rotation.KeyUseScan;
@@ -43,6 +45,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -261,6 +264,26 @@ class KeyRotationTest {
             two.completeAndCheck(two.realm.zones.get(step % 2));
         }
         assertThat(step).isGreaterThan(35);
+    }
+
+    @Test
+    void onClustersNoBlobIsWrittenAgainAndARebuildNeedsNoErasedKey() {
+        Realm two = new Realm(1, true).withWrappingKeys();
+        Set<String> blobs = two.a.blobs.keySet().stream()
+                .filter(id -> !PoolJournal.isPart(id))
+                .collect(Collectors.toSet());
+        two.realm.await(two.keys(two.a).rotate(ALL, true));
+        two.passHold();
+        two.realm.await(two.keys(two.b).retire(ALL));
+
+        LostZoneIndexTest.removeIndex(two.realm, two.a, two.a.bucket(BUCKET));
+        LostZoneIndexTest.rebuild(two.realm, two.a, BUCKET);
+
+        assertThat(two.ring(two.a).of(KeyPurpose.SSE)).hasSize(1);
+        assertThat(two.a.blobs.keySet())
+                .filteredOn(id -> !PoolJournal.isPart(id) && !PackSlot.isPack(id))
+                .isSubsetOf(blobs);
+        assertThat(two.readAll(two.a)).isEqualTo(two.acknowledged);
     }
 
     /** Answers as a zone of release 0.2 whose store was never finalized. */

@@ -53,7 +53,11 @@ class LostZoneIndexTest {
     }
 
     private void loseIndex(SimZone zone, Bucket bucket) {
-        simulation.runFor(Duration.ofSeconds(1));
+        simulation.runFor(Duration.ofSeconds(5)); // The journal has all changes by then.
+        removeIndex(realm, zone, bucket);
+    }
+
+    static void removeIndex(SimRealm realm, SimZone zone, Bucket bucket) {
         SimCluster cluster = requireNonNull(zone.cluster);
         AsyncIoCtx index = realm.await(cluster.connect(cluster.operator())
                         .thenCompose(rados -> rados.async().ioCtx(GatewayPools.INDEX)))
@@ -63,13 +67,13 @@ class LostZoneIndexTest {
                 .forEach(object -> realm.await(index.remove(object.name())));
     }
 
-    private void rebuild(SimZone zone) {
+    static void rebuild(SimRealm realm, SimZone zone, String bucket) {
         var progress = new RepairProgress(zone.gateway().clock(), line -> {});
         realm.await(new BucketIndexRepair(
                         zone.gateway().metadata().multisite(),
                         zone.gateway().storage(),
                         zone.gateway().ids(),
-                        zone.bucket(PLAIN),
+                        zone.bucket(bucket),
                         progress)
                 .rebuild(false));
     }
@@ -85,7 +89,7 @@ class LostZoneIndexTest {
         loseIndex(a, a.bucket(PLAIN));
         restart(a);
 
-        rebuild(a);
+        rebuild(realm, a, PLAIN);
         cut(false);
         realm.untilCaughtUp();
 
@@ -113,7 +117,7 @@ class LostZoneIndexTest {
         cut(false);
         realm.until(
                 "the bucket returns", () -> realm.await(b.gateway().buckets().find("", PLAIN)) != null);
-        rebuild(b);
+        rebuild(realm, b, PLAIN);
 
         assertThat(has(b, PLAIN, "unsent")).isTrue();
     }
