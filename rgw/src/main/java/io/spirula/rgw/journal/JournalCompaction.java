@@ -45,16 +45,20 @@ public record JournalCompaction(PoolJournal journal) {
         return merge(head -> head.dueForMerge(now(), spills));
     }
 
-    /** Merges all segments if that would free much, so that an idle journal does not keep what was deleted. */
-    public CompletableFuture<Boolean> trim() {
+    /**
+     * Merges all segments if that would free much, so that an idle journal does not keep what was deleted.
+     *
+     * @param mergedBefore the time from which even a little is worth a merge, if the checkpoint has nothing newer
+     */
+    public CompletableFuture<Boolean> trim(Instant mergedBefore) {
         return merge(head -> {
             List<Segment> all = head.segments();
-            long lasting = all.isEmpty()
-                    ? 0
-                    : all.getFirst().entries() - all.getFirst().transients();
-            return head.status().isComplete() && WASTE * (JournalHead.entriesOf(all) - lasting) > lasting
-                    ? all
-                    : List.of();
+            if (all.isEmpty() || !head.status().isComplete()) {
+                return List.of();
+            }
+            long lasting = all.getFirst().entries() - all.getFirst().transients();
+            long waste = JournalHead.entriesOf(all) - lasting;
+            return waste > (all.getFirst().newest().isBefore(mergedBefore) ? 0 : lasting / WASTE) ? all : List.of();
         });
     }
 
@@ -86,8 +90,10 @@ public record JournalCompaction(PoolJournal journal) {
      * @param index returns the index as entries. It is called once the segments to replace are fixed.
      * @param isRepair whether the segments are damaged. Otherwise their transient entries stay, and a complete journal
      *     is left alone.
+     * @param losesTombstones whether recent deletions are missing afterwards, so that no earlier upload counts as late
      */
-    public CompletableFuture<Boolean> checkpoint(Supplier<EntryStream> index, boolean isRepair) {
+    public CompletableFuture<Boolean> checkpoint(
+            Supplier<EntryStream> index, boolean isRepair, boolean losesTombstones) {
         RunWriter run = new RunWriter();
         return run.begin(head -> isRepair
                                 || !head.status().isComplete()
@@ -103,13 +109,9 @@ public record JournalCompaction(PoolJournal journal) {
                                                     StoreRepair.RowRange.ALL),
                                             head)
                                     .filter(JournalEntry::isTransient);
-                            // Without the tombstones, a rebuild must not take earlier uploads for late ones.
-                            Instant covered = isRepair ? start.plus(JournalStatus.TAKEOVER) : Instant.EPOCH;
+
                             return run.write(
-                                    kept.under(index.get()),
-                                    true,
-                                    old -> new JournalStatus(true, old.coveredUntil(), start, old.rebuilt())
-                                            .covering(covered));
+                                    kept.under(index.get()), true, old -> old.completed(start, losesTombstones));
                         })
                         .orElseGet(() -> completedFuture(false)));
     }
@@ -160,6 +162,7 @@ public record JournalCompaction(PoolJournal journal) {
         private long pieces;
         private long entries;
         private long transients;
+        private Instant newest = Instant.EPOCH;
 
         /** Lists the run in the head, if there are segments for it. */
         CompletableFuture<Optional<JournalHead>> begin(Function<JournalHead, Optional<List<Segment>>> choose) {
@@ -217,6 +220,7 @@ public record JournalCompaction(PoolJournal journal) {
                         block.add(entry);
                         blockBytes += entry.size();
                         entries++;
+                        newest = JournalStatus.later(newest, entry.time());
                         transients += entry.isTransient() ? 1 : 0;
                     });
         }
@@ -246,7 +250,7 @@ public record JournalCompaction(PoolJournal journal) {
         private Optional<JournalHead> link(JournalHead head, UnaryOperator<JournalStatus> status) {
             List<Segment> output = pieces == 0
                     ? List.of()
-                    : List.of(new Segment(lastInput, entries, transients, Bytes.EMPTY, id, pieces));
+                    : List.of(new Segment(lastInput, entries, transients, newest, Bytes.EMPTY, id, pieces));
             boolean hasInputs = inputs.isEmpty()
                     ? head.upTo(lastInput).isEmpty()
                     : Collections.indexOfSubList(head.segments(), inputs) >= 0;

@@ -6,6 +6,8 @@ import io.spirula.common.env.ClockGuard;
 import io.spirula.rgw.store.CheckedBytes;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -78,7 +80,15 @@ record JournalHead(
 
     JournalHead appended(Bytes batch, List<JournalEntry> entries) {
         long transients = entries.stream().filter(JournalEntry::isTransient).count();
-        Segment last = new Segment(sequence + 1, entries.size(), transients, batch, "", 1);
+        Segment last = new Segment(
+                sequence + 1,
+                entries.size(),
+                transients,
+                Collections.max(entries, Comparator.comparing(JournalEntry::time))
+                        .time(),
+                batch,
+                "",
+                1);
         return new JournalHead(
                 incarnation,
                 sequence + 1,

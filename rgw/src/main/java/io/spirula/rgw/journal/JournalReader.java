@@ -8,6 +8,7 @@ import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreRepair;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +26,7 @@ public final class JournalReader implements EntryStream {
     private EntryStream stream = EMPTY;
     private @Nullable JournalEntry last;
     private boolean skipsDamage;
+    private Instant since = Instant.MIN;
 
     private JournalReader(List<PoolJournal> journals, StoreRepair.RowRange range) {
         this.journals = journals;
@@ -33,6 +35,14 @@ public final class JournalReader implements EntryStream {
 
     public static CompletableFuture<JournalReader> open(List<PoolJournal> journals, StoreRepair.RowRange range) {
         JournalReader reader = new JournalReader(journals, range);
+        return reader.reopen().thenApply(x -> reader);
+    }
+
+    /** Opens a reader of only those segments that have an entry from a time on. */
+    public static CompletableFuture<JournalReader> since(
+            List<PoolJournal> journals, StoreRepair.RowRange range, Instant time) {
+        JournalReader reader = new JournalReader(journals, range);
+        reader.since = time;
         return reader.reopen().thenApply(x -> reader);
     }
 
@@ -68,7 +78,14 @@ public final class JournalReader implements EntryStream {
                                 .thenAccept(found -> found.ifPresent(stored -> {
                                     heads.add(stored.head());
                                     stream = stream.join(
-                                            Segment.read(stored.head().segments(), journal.blobs(), rest, skipsDamage),
+                                            Segment.read(
+                                                    stored.head().segments().stream()
+                                                            .dropWhile(segment -> segment.newest()
+                                                                    .isBefore(since))
+                                                            .toList(),
+                                                    journal.blobs(),
+                                                    rest,
+                                                    skipsDamage),
                                             (one, other) -> one == null
                                                             || other != null
                                                                     && other.time()

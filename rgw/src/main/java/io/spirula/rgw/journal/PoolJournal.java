@@ -171,8 +171,7 @@ public record PoolJournal(GatewayStore store, String place, String bucketId, Clo
      * @param beforeCreation makes sure that the new head cannot outlive its bucket
      */
     public CompletableFuture<Basis> open(Supplier<CompletableFuture<?>> beforeCreation) {
-        JournalStatus status =
-                new JournalStatus(false, clock.steadyNow().minusSeconds(10), Instant.EPOCH, Instant.EPOCH);
+        JournalStatus status = JournalStatus.incomplete(clock.steadyNow().minusSeconds(10));
         return AsyncLoop.retry(number -> find().thenCompose(found -> {
             requireProgress(number);
             return found.isPresent()
@@ -260,8 +259,7 @@ public record PoolJournal(GatewayStore store, String place, String bucketId, Clo
     /** Removes the journal unless it has had an append since it was read. */
     public CompletableFuture<Void> remove(Basis known) {
         JournalHead old = known.stored.head;
-        JournalStatus status = new JournalStatus(
-                false, Instant.EPOCH, Instant.EPOCH, old.status().rebuilt());
+        JournalStatus status = JournalStatus.incomplete(Instant.EPOCH);
         return update(head -> head.incarnation() == old.incarnation() && head.sequence() == old.sequence()
                         ? Optional.of(head.replaced(head.segments(), List.of()).with(status))
                         : Optional.empty())

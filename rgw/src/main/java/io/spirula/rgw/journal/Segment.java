@@ -12,6 +12,7 @@ import io.spirula.common.stream.AttemptOutcome;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreRepair;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -20,18 +21,20 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param sequence the number of the last append that it has
  * @param transients the number of the entries that are transient
+ * @param newest the latest time of an entry
  * @param batch the block of the entries if they are in the head; otherwise empty
  * @param run the id of the blob with a block in each piece; empty for a batch
  */
-record Segment(long sequence, long entries, long transients, Bytes batch, String run, long pieces) {
+record Segment(long sequence, long entries, long transients, Instant newest, Bytes batch, String run, long pieces) {
     static final Codec<Segment> CODEC = Codec.of(
             (segment, out) -> out.u64(segment.sequence)
                     .u64(segment.entries)
                     .u64(segment.transients)
+                    .time(segment.newest)
                     .bytes(segment.batch)
                     .string(segment.run)
                     .u64(segment.pieces),
-            in -> new Segment(in.u64(), in.u64(), in.u64(), in.bytes(), in.string(), in.u64()));
+            in -> new Segment(in.u64(), in.u64(), in.u64(), in.time(), in.bytes(), in.string(), in.u64()));
 
     boolean isBatch() {
         return run.isEmpty();

@@ -420,4 +420,12 @@ public record RequestContext(
             return edit.apply(present);
         });
     }
+
+    /**
+     * Updates an ACL or a lock like {@link #update}. Waits for the journal even if it only repeats a failed request.
+     */
+    public CompletableFuture<ObjectVersion> protect(UnaryOperator<ObjectVersion> edit) {
+        return update(edit)
+                .thenCompose(version -> objects().journalNow(key(), version).thenApply(x -> version));
+    }
 }

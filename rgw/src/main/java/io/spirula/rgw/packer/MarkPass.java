@@ -80,6 +80,7 @@ final class MarkPass {
                         .filter(entry -> VersionName.ofMark(entry) == null)
                         .toList())
                 .thenCompose(unused -> VersionState.read(bucket.index(), old))
+                .thenCompose(bucket.storage().journal(bucket.bucketId())::withoutStale)
                 .thenCompose(states -> pack(states.stream()
                                 .filter(state -> state.isUnpacked()
                                         && isOlderThan(

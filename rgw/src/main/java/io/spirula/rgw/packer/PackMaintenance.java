@@ -2,12 +2,14 @@ package io.spirula.rgw.packer;
 
 import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.backtrace.BlobAddress;
+import io.spirula.rgw.journal.JournalCompaction;
 import io.spirula.rgw.pack.PackTask;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketRegistry;
 import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.store.StoreException;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -37,7 +39,12 @@ public record PackMaintenance(BucketRegistry buckets, ObjectStorage storage, IdG
                 .exceptionallyCompose(FutureFailures.ignoring(StoreException.Full.class))
                 .thenCompose(unused -> run(bucket, true))
                 // The first pass may have queued tasks before its own position.
-                .thenCompose(unused -> new PackQueuePass(bucket, true).run()));
+                .thenCompose(unused -> new PackQueuePass(bucket, true).run())
+                .thenCompose(unused -> storage.journal(bucket.bucketId()).current())
+                .thenCompose(journal -> new JournalCompaction(journal)
+                        .trim(Instant.MAX)
+                        .thenAccept(merged -> {})
+                        .exceptionallyCompose(FutureFailures.ignoring(StoreException.Full.class))));
     }
 
     /**

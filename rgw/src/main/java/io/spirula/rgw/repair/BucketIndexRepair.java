@@ -36,7 +36,6 @@ import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -50,11 +49,6 @@ import org.jspecify.annotations.Nullable;
 public record BucketIndexRepair(
         MultisiteLink multisite, ObjectStorage storage, IdGenerator ids, Bucket bucket, RepairProgress progress) {
     private static final int PAGE = 100;
-
-    /** The kind and the name of the bucket's document that says that its index has lost entries. */
-    private static final String INDEX = "index";
-
-    private static final String ENTRIES_LOST = "entries-lost";
 
     /**
      * The result of a rebuild.
@@ -114,7 +108,7 @@ public record BucketIndexRepair(
                                         StorageUsage.COUNTERS,
                                         StorageUsage.amountsOfEntries(),
                                         this::shardCounted)
-                                .thenCompose(x -> storage.settings(bucket).replace(INDEX, ENTRIES_LOST, "yes", null)))
+                                .thenCompose(x -> storage.journal(bucket.id()).reportLostEntries(false)))
                 .thenAccept(x -> {});
     }
 
@@ -142,12 +136,12 @@ public record BucketIndexRepair(
 
     /** Tells all gateways that the index has lost entries, until the next {@link #recount}. */
     CompletableFuture<Boolean> reportLostEntries() {
-        return storage.settings(bucket).replace(INDEX, ENTRIES_LOST, null, "yes");
+        return storage.journal(bucket.id()).reportLostEntries(true);
     }
 
     /** Returns whether a gateway has reported lost entries. Takes one read. */
     public CompletableFuture<Boolean> hasReportOfLostEntries() {
-        return storage.settings(bucket).find(INDEX, ENTRIES_LOST).thenApply(Objects::nonNull);
+        return storage.journal(bucket.id()).hasReportOfLostEntries();
     }
 
     /**
@@ -180,12 +174,13 @@ public record BucketIndexRepair(
                 .thenCompose(x -> scan.run())
                 .thenCompose(x -> isIntact(journal, ranges))
                 .thenCompose(isIntact -> JournalReader.salvage(journal.all(), StoreRepair.RowRange.ALL)
-                        .thenCompose(heads -> {
+                        .thenCompose(heads -> journal.hasHadCheckpoint().thenCompose(hasHadCheckpoint -> {
                             progress.say("writing the index");
                             Optional<JournalStatus> status = heads.status().filter(found -> isIntact);
                             var evidence = new KeyRestoration.Evidence(
                                     isIntact,
                                     isIntact
+                                            && !hasHadCheckpoint
                                             && status.filter(JournalStatus::isComplete)
                                                     .isEmpty(),
                                     status.map(JournalStatus::lateFrom).orElse(Instant.MAX));
@@ -204,7 +199,7 @@ public record BucketIndexRepair(
                                                             .sum(),
                                                     status.map(JournalStatus::coveredUntil)
                                                             .orElse(null))));
-                        }));
+                        })));
     }
 
     private static StoreRepair.RowRange rowsOf(RangeRebuild lost) {

@@ -45,6 +45,9 @@ public final class JournalScrub {
     /** The least ratio of the pause after a scrub to its duration, which bounds the load of a large bucket. */
     private static final int IDLE_FACTOR = 20;
 
+    /** The time within which deleted names and small objects leave the journal. */
+    private static final Duration ERASE_WITHIN = Duration.ofDays(6);
+
     private static final int KNOWN_BUCKETS = 100_000;
 
     /** The findings of a scrub. */
@@ -111,14 +114,7 @@ public final class JournalScrub {
                         .thenCompose(x -> JournalComparison.run(
                                 journal, StoreRepair.RowRange.ALL, difference -> CompletableFuture.allOf()))
                         .thenCompose(differs -> differs
-                                ? new BucketIndexRepair(
-                                                metadata.multisite(),
-                                                storage,
-                                                ids,
-                                                bucket,
-                                                new RepairProgress(ids.clock(), line -> {}))
-                                        .reportLostEntries()
-                                        .thenApply(x -> Outcome.DIFFERS)
+                                ? journal.reportLostEntries(true).thenApply(x -> Outcome.DIFFERS)
                                 : journal.completeIfNeeded()
                                         .thenCompose(x -> trim(journal, start))
                                         .exceptionallyCompose(FutureFailures.ignoring(StoreException.Full.class))
@@ -138,7 +134,7 @@ public final class JournalScrub {
         return journal.current()
                 .thenCompose(current -> current.updateStatus(
                                 status -> Optional.of(status.covering(compared.minus(JournalStatus.TAKEOVER))))
-                        .thenCompose(x -> new JournalCompaction(current).trim())
+                        .thenCompose(x -> new JournalCompaction(current).trim(compared.minus(ERASE_WITHIN)))
                         .thenCompose(x -> new JournalCompaction(current).removeLooseRuns(false)));
     }
 }

@@ -118,9 +118,14 @@ final class KeyRestoration {
         recorded.data().forEach(blob -> held.add(blob.hold()));
         // A full pool has removed deleted data before the journal had its deletion.
         boolean wasFound = claim(recorded.data());
+
         return (wasFound ? completedFuture(true) : FoundData.exists(range.store(), recorded)).thenCompose(exists -> {
             if (!exists) {
-                return CompletableFuture.allOf();
+                return range.write(DoubtfulObject.about(
+                                key,
+                                DoubtfulObject.Reason.CHANGE_INTERRUPTED,
+                                recorded.version().id())
+                        .addTo(new VersionName(key, next.name()).mark(change(), range.ids())));
             }
             return evidence.trustsJournal
                     ? restore(recorded, true)

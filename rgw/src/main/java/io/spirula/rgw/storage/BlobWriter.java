@@ -267,20 +267,21 @@ final class BlobWriter {
         private CompletableFuture<Void> abandon(Throwable error) {
             memory.release();
             piece.release();
-            if (!uncommitted.isRefused(error)) {
-                return CompletableFuture.allOf();
-            }
+
             // The writes must have ended first. Their failure is the upload's, which the client sees.
             CompletableFuture<Void> removed = store.background()
                     .run(
                             REMOVE,
                             () -> written()
                                     .handle((x, failure) -> !hasFailedWrite)
-                                    .thenCompose(areKnown -> remove().thenAccept(isRemoved -> {
-                                        if (areKnown && isRemoved) {
-                                            id.settle().run();
-                                        }
-                                    })));
+                                    .thenCompose(areKnown -> uncommitted
+                                            .isRefused(error, store.driver().table(Bucket.tableOf(bucketId)), key)
+                                            .thenCompose(isRefused -> isRefused ? remove() : completedFuture(false))
+                                            .thenAccept(isRemoved -> {
+                                                if (areKnown && isRemoved) {
+                                                    id.settle().run();
+                                                }
+                                            })));
             return isDurable ? removed : CompletableFuture.allOf();
         }
 

@@ -116,13 +116,15 @@ final class BucketGarbage {
                         entry -> release(
                                 entry,
                                 TableSection.PART,
-                                UploadedPart.CODEC.fromBytes(entry.value()).blobs()))
+                                UploadedPart.CODEC.fromBytes(entry.value()).blobs(),
+                                true))
                 .thenCompose(x -> each(
                         TableSection.DOUBTFUL,
                         entry -> release(
                                 entry,
                                 TableSection.DOUBTFUL,
-                                DoubtfulObject.of(entry).blobs())))
+                                DoubtfulObject.of(entry).blobs(),
+                                false)))
                 .thenCompose(x -> collectEntries(listed -> true, true))
                 .thenCompose(x -> each(
                         TableSection.MARK,
@@ -283,14 +285,19 @@ final class BucketGarbage {
                         : storage.journal(bucketId)
                                 .holder(key, blobs.stream().map(BlobRef::hold).collect(Collectors.toSet())))
                 .thenCompose(holder -> holder.isEmpty()
-                        ? release(listed.entry, TableSection.GARBAGE, blobs)
+                        ? release(
+                                listed.entry,
+                                TableSection.GARBAGE,
+                                blobs,
+                                listed.garbage.source().equals(GarbageEntry.PARTS))
                         : table.commit(DoubtfulObject.of(key, DoubtfulObject.Reason.MISSING_IN_INDEX, holder.get())
                                 .addTo(new RowCompareAndSet(key).remove(listed.cell(), listed.entry.value()))));
     }
 
     /** Releases blobs, and then removes the entry that lists them. */
-    private CompletableFuture<Boolean> release(Table.Entry entry, TableSection section, List<BlobRef> blobs) {
-        return data.release(blobs).thenCompose(isDone -> {
+    private CompletableFuture<Boolean> release(
+            Table.Entry entry, TableSection section, List<BlobRef> blobs, boolean areParts) {
+        return (areParts ? data.releaseParts(blobs) : data.release(blobs)).thenCompose(isDone -> {
             waiting += isDone ? 0 : blobs.size();
             removed += isDone ? blobs.size() : 0;
             return isDone

@@ -18,6 +18,7 @@ import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.RowUpdateQueues;
 import io.spirula.rgw.store.ScanPosition;
+import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import java.time.Duration;
@@ -223,9 +224,13 @@ record BucketIndex(
                             && (!sent.isImported() && row.current().order().equals(sent.order())
                                     || sent.content().blob() != null
                                             && row.current().content().equals(sent.content()));
-                    return isCurrent
+                    boolean wasApplied = isCurrent
                             || !sent.isImported() && cells.containsKey(older)
                             || data.wasReleased(cells.get(data.fence()));
+                    if (wasApplied && sent.hasLock()) {
+                        throw new StoreException("a locked version has been committed, but may not be journaled yet");
+                    }
+                    return wasApplied;
                 });
     }
 

@@ -1,15 +1,19 @@
 package io.spirula.rgw.storage;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
+import io.spirula.rgw.backtrace.Backtrace;
 import io.spirula.rgw.journal.DamagedJournalException;
 import io.spirula.rgw.journal.JournalCompaction;
 import io.spirula.rgw.journal.JournalEntry;
 import io.spirula.rgw.journal.JournalReader;
 import io.spirula.rgw.journal.PoolJournal;
+import io.spirula.rgw.store.BlobTable;
+import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.ScanPosition;
@@ -19,9 +23,11 @@ import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +46,14 @@ public record BucketJournal(
     private static final int STATES_PER_READ = 32;
 
     private static final int BATCH_BYTES = 512 << 10;
+
+    /** The cell of the {@link BlobTable} that says that a bucket has had a checkpoint. */
+    private static final CellAddress CHECKPOINTED = new CellAddress(TableSection.SETTING);
+
+    /** The kind and the name of the bucket's document that says that its index has lost entries. */
+    private static final String INDEX = "index";
+
+    private static final String ENTRIES_LOST = "entries-lost";
 
     /**
      * A version whose state the journal is to get, if it still has a mark.
@@ -157,9 +171,7 @@ public record BucketJournal(
                             keys.contains(name.key()) && !appended.keys().contains(name.key()));
             List<RowCompareAndSet> marks = states.values().stream()
                     .filter(state -> state.mark() != null && !state.isUnpacked())
-                    .map(state -> new RowCompareAndSet(state.name().key())
-                            .remove(state.name().markCell(), state.mark())
-                            .oneOfMany())
+                    .map(VersionState::unmarking)
                     .toList();
             return new Written(states.keySet(), marks, appended.needsUpkeep());
         });
@@ -231,21 +243,82 @@ public record BucketJournal(
                                 .toList(),
                         other -> other.find().thenAccept(found -> found.ifPresent(basis -> others.put(other, basis))))
                 .thenCompose(x -> new JournalCompaction(journal)
-                        .checkpoint(() -> new IndexEntryStream(index(), ids, StoreRepair.RowRange.ALL, true), isRepair))
+                        .checkpoint(
+                                () -> new IndexEntryStream(index(), ids, StoreRepair.RowRange.ALL, true),
+                                isRepair,
+                                isRepair || !others.isEmpty()))
                 .thenCompose(isWritten -> AsyncLoop.each(
                                 isWritten ? others.entrySet() : Set.of(),
                                 other -> other.getKey().remove(other.getValue()))
-                        .thenApply(x -> isWritten));
+                        .thenCompose(x -> isWritten
+                                ? new BlobTable(store)
+                                        .commit(new RowCompareAndSet(Bytes.of(bucketId))
+                                                .put(CHECKPOINTED, Backtrace.SET))
+                                : completedFuture(false)));
+    }
+
+    /** Returns whether the bucket has ever had a checkpoint, even if its journal is lost. */
+    public CompletableFuture<Boolean> hasHadCheckpoint() {
+        return new BlobTable(store).find(Bytes.of(bucketId), CHECKPOINTED).thenApply(value -> !value.isEmpty());
+    }
+
+    /** Tells all gateways that the index has lost entries, or ends that report. */
+    public CompletableFuture<Boolean> reportLostEntries(boolean areLost) {
+        return new NamedDocumentStore(index())
+                .replace(INDEX, ENTRIES_LOST, areLost ? null : "yes", areLost ? "yes" : null);
+    }
+
+    /** Returns whether a gateway has reported lost entries. Takes one read. */
+    public CompletableFuture<Boolean> hasReportOfLostEntries() {
+        return new NamedDocumentStore(index()).find(INDEX, ENTRIES_LOST).thenApply(Objects::nonNull);
+    }
+
+    /**
+     * Returns those of some sorted states that a gateway has left to be journaled. An older copy of a shard brings back
+     * marks whose changes the journal has superseded. These are removed, and the loss is reported.
+     */
+    public CompletableFuture<List<VersionState>> withoutStale(List<VersionState> states) {
+        Map<VersionName, VersionState> marked = new LinkedHashMap<>();
+        states.stream().filter(state -> state.mark() != null).forEach(state -> marked.put(state.name(), state));
+        if (marked.isEmpty()) {
+            return completedFuture(List.of());
+        }
+        Instant oldest = Collections.min(marked.values().stream()
+                .map(state -> VersionName.timeOf(requireNonNull(state.mark())))
+                .toList());
+        List<VersionState> stale = new ArrayList<>();
+        return JournalReader.since(
+                        all(),
+                        StoreRepair.RowRange.of(
+                                states.getFirst().name().key(),
+                                states.getLast().name().key()),
+                        oldest)
+                .thenCompose(reader -> reader.eachPage(page -> completedFuture(stale.addAll(page.stream()
+                        .flatMap(entry -> Stream.ofNullable(marked.get(new VersionName(entry.key(), entry.name())))
+                                .filter(state -> state.isOlderThan(entry)))
+                        .toList()))))
+                .thenCompose(x -> stale.isEmpty() ? completedFuture(false) : reportLostEntries(true))
+                .thenCompose(x -> AsyncLoop.each(
+                        stale,
+                        state -> index().commit(requireNonNull(marked.remove(state.name()))
+                                .unmarking())))
+                .thenApply(x -> List.copyOf(marked.values()));
     }
 
     /** Removes the journal of a deleted bucket. */
     CompletableFuture<Void> remove() {
         return AsyncLoop.each(
-                all(),
-                journal -> journal.find()
-                        .thenCompose(found -> AsyncLoop.each(found.stream().toList(), journal::remove))
-                        .exceptionallyCompose(FutureFailures.on(
-                                DamagedJournalException.class,
-                                () -> journal.discardIfDamaged().thenAccept(x -> {}))));
+                        all(),
+                        journal -> journal.find()
+                                .thenCompose(
+                                        found -> AsyncLoop.each(found.stream().toList(), journal::remove))
+                                .exceptionallyCompose(FutureFailures.on(
+                                        DamagedJournalException.class,
+                                        () -> journal.discardIfDamaged().thenAccept(x -> {}))))
+                .thenCompose(x -> hasHadCheckpoint())
+                .thenCompose(isListed -> isListed
+                        ? new BlobTable(store).commit(new RowCompareAndSet(Bytes.of(bucketId)).remove(CHECKPOINTED))
+                        : completedFuture(false))
+                .thenAccept(x -> {});
     }
 }

@@ -198,7 +198,8 @@ public final class BucketObjects {
         return index.recorded(key, version);
     }
 
-    CompletableFuture<Void> journalNow(Bytes key, ObjectVersion version) {
+    /** Waits until no rebuild of the index can undo the present state of a version. */
+    public CompletableFuture<Void> journalNow(Bytes key, ObjectVersion version) {
         return storage.journalNow(bucket.id(), List.of(new VersionName(key, version.name())));
     }
 

@@ -25,7 +25,7 @@ public final class JournalComparison {
     private static final int SUSPECTS = 256;
 
     /**
-     * A version without a mark that the index and the journal have in different states.
+     * A version that the index and the journal have in different states, although no mark explains that.
      *
      * @param journaled null if the journal has no entry for it
      */
@@ -77,7 +77,7 @@ public final class JournalComparison {
         suspects.clear();
         return VersionState.read(journal.index(), before.keySet()).thenCompose(states -> {
             List<VersionState> differing = states.stream()
-                    .filter(state -> state.mark() == null && differs(state, requireNonNull(before.get(state.name()))))
+                    .filter(state -> differs(state, requireNonNull(before.get(state.name()))))
                     .toList();
             if (differing.isEmpty()) {
                 return CompletableFuture.allOf();
@@ -101,6 +101,9 @@ public final class JournalComparison {
     }
 
     private static boolean differs(VersionState state, Optional<JournalEntry> journaled) {
+        if (state.mark() != null) {
+            return journaled.filter(state::isOlderThan).isPresent();
+        }
         // An unpacked version of an older release waits for its mark.
         return !(journaled.isEmpty() && state.isUnpacked())
                 && !state.toEntry(Instant.EPOCH)

@@ -1,6 +1,7 @@
 package io.spirula.rgw.storage;
 
 import io.spirula.rgw.journal.JournalEntry;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The commit step that protects the index: it marks the version, and hands it to the packer or the journal's backlog. A
  * change that {@linkplain VersionChange#protects protects} a version waits for the journal.
  */
-record JournalStep(String bucketId, IdGenerator ids, JournalBacklog backlog, PackAdmission packs)
+record JournalStep(String bucketId, IdGenerator ids, Duration garbageDelay, JournalBacklog backlog, PackAdmission packs)
         implements CommitStep {
     @Override
     public FollowUp prepare(VersionChange change) {
@@ -38,9 +39,9 @@ record JournalStep(String bucketId, IdGenerator ids, JournalBacklog backlog, Pac
     }
 
     private @Nullable JournalEntry garbageOf(VersionChange change) {
-        return change.released().isEmpty()
+        return change.released().isEmpty() && change.after() != null
                 ? null
                 : new JournaledGarbage(change.released(), change.after() == null ? change.before() : null)
-                        .toEntry(change.key().compact(), ids.steadyNow());
+                        .toEntry(change.key().compact(), ids.steadyNow().plus(garbageDelay));
     }
 }

@@ -1,5 +1,7 @@
 package io.spirula.rgw.storage;
 
+import static java.util.Objects.requireNonNull;
+
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
@@ -35,6 +37,14 @@ public record JournaledGarbage(
         if (deleted != null) {
             out.put(ObjectVersion.CODEC, deleted);
         }
-        return new JournalEntry(key, PREFIX + blobs.getFirst().hold(), time, true, out.toBytes());
+        return new JournalEntry(
+                key,
+                PREFIX
+                        + (blobs.isEmpty()
+                                ? requireNonNull(deleted).order()
+                                : blobs.getFirst().hold()),
+                time,
+                true,
+                out.toBytes());
     }
 }

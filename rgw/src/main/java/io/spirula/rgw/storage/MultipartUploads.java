@@ -445,8 +445,17 @@ public final class MultipartUploads {
         // The object exists, so the request succeeds even if late parts are left to the garbage collector.
         return completed.thenCompose(version -> objects.background()
                 .run("remove the late parts of a completed upload", () -> removeLateParts(key, upload))
-                .thenCompose(x -> sharesData.get() ? objects.journalNow(key, version) : CompletableFuture.allOf())
+                .thenCompose(x -> sharesData.get() ? objects.journalNow(key, version) : journalIfLarge(key, version))
                 .thenApply(x -> version));
+    }
+
+    /**
+     * No part can restore its object, and an append costs little beside several parts. A full pool must not fail them.
+     */
+    private CompletableFuture<Void> journalIfLarge(Bytes key, ObjectVersion version) {
+        return "1".equals(version.attribute(ObjectAttributeNames.PARTS))
+                ? CompletableFuture.allOf()
+                : objects.background().run("journal a completed upload", () -> objects.journalNow(key, version));
     }
 
     /** Returns the factory of the object version that replaces a multipart upload and its stored parts. */

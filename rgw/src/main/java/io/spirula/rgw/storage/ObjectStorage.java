@@ -134,7 +134,7 @@ public final class ObjectStorage {
     public CommitSteps steps(String bucketId) {
         CommitSteps steps =
                 new CommitSteps(List.of(CommitSteps::countUsage, CommitSteps.listGarbage(ids, garbageDelay)));
-        return backlog.map(journal -> steps.and(new JournalStep(bucketId, ids, journal, packAdmission)))
+        return backlog.map(journal -> steps.and(new JournalStep(bucketId, ids, garbageDelay, journal, packAdmission)))
                 .orElse(steps);
     }
 

@@ -102,9 +102,10 @@ final class SharedCopy {
                 .exceptionallyCompose(error -> background
                         .run(
                                 "withdraw the reference of a failed copy",
-                                () -> AsyncLoop.each(
-                                        data.isRefused(error) ? added.entrySet() : Set.of(),
-                                        each -> withdraw(each.getKey(), each.getValue())))
+                                () -> data.isRefused(error, store.table(Bucket.tableOf(bucketId)), key)
+                                        .thenCompose(isRefused -> AsyncLoop.each(
+                                                isRefused ? added.entrySet() : Set.of(),
+                                                each -> withdraw(each.getKey(), each.getValue()))))
                         .thenCompose(x -> failedFuture(error)));
     }
 

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
@@ -30,7 +31,7 @@ import java.util.stream.Collectors;
  *   <li>A reference is added before its copy commits, and only while its source still holds the same pieces.
  *   <li>A holder first gives up its hold, then reads the others, and removes those of its pieces that they do not need.
  *   <li>It is done only when each of these others is committed and journaled, or fenced and withdrawn.
- *   <li>The anchor's first piece goes with the last hold.
+ *   <li>A blob's first piece goes with the last of its others, and the anchor's with the last hold.
  * </ol>
  */
 public record SharedData(GatewayStore store, AbandonedData abandoned) {
@@ -78,12 +79,22 @@ public record SharedData(GatewayStore store, AbandonedData abandoned) {
     }
 
     /**
-     * Releases all blobs of a version, or parts that no version has had. Returns false if it must be repeated, because
-     * an unfinished multipart upload shares some of them.
+     * Releases all blobs of a version. Returns false if it must be repeated, because an unfinished multipart upload
+     * shares some of them.
      */
     CompletableFuture<Boolean> release(List<BlobRef> blobs) {
         return AsyncLoop.map(byAnchor(withShares(blobs)).entrySet(), group -> release(group.getKey(), group.getValue()))
                 .thenApply(ended -> !ended.contains(false));
+    }
+
+    /** Releases parts one by one, because those of an older copy of a shard may have joined a group since. */
+    CompletableFuture<Boolean> releaseParts(List<BlobRef> blobs) {
+        return AsyncLoop.each(
+                        blobs.stream().filter(blob -> blob.share() == null).toList(),
+                        PARALLEL,
+                        blob -> release(List.of(blob)))
+                .thenCompose(x -> release(
+                        blobs.stream().filter(blob -> blob.share() != null).toList()));
     }
 
     private CompletableFuture<Boolean> release(BlobAddress anchor, List<BlobRef> group) {
@@ -93,13 +104,15 @@ public record SharedData(GatewayStore store, AbandonedData abandoned) {
                 Map.of(),
                 isOwner ? Map.of(RELEASED, Backtrace.SET) : Map.of(),
                 holds.stream().map(SharedReference::attribute).toList());
-        return (isOwner ? removeFirstPiece(anchor, Map.of(SHARED, Bytes.EMPTY)) : completedFuture(false))
+        return (isOwner
+                        ? removeFirstPiece(anchor, Map.of(SHARED, Bytes.EMPTY, RELEASED, Bytes.EMPTY))
+                        : completedFuture(false))
                 .thenCompose(wasUnshared -> wasUnshared
                         ? removeExcept(new TreeMap<>(), anchor, group).thenApply(x -> true)
                         : store.attributes()
                                 .changeAttributes(anchor.place(), anchor.id(), change)
                                 .thenCompose(x -> attributes(anchor))
-                                .thenCompose(others -> others.containsKey(SHARED) && !others.containsKey(RELEASED)
+                                .thenCompose(others -> others.containsKey(SHARED) != others.containsKey(RELEASED)
                                         ? completedFuture(true)
                                         : leave(anchor, group, SharedReference.in(others))));
     }
@@ -111,9 +124,17 @@ public record SharedData(GatewayStore store, AbandonedData abandoned) {
                 .filter(other -> other.pieces().entrySet().stream()
                         .anyMatch(range -> SharedReference.hasAny(own, range.getKey(), range.getValue())))
                 .toList();
+        // One heir of all pieces is enough, because its own release will settle the others.
+        Optional<SharedReference> sole =
+                heirs.stream().filter(heir -> heir.hasAll(own)).findFirst();
         return abandoned
-                .settle(anchor, heirs)
+                .settle(anchor, sole.map(List::of).orElse(heirs))
                 .thenCompose(areSettled -> attributes(anchor).thenCompose(found -> {
+                    if (sole.isPresent()
+                            && !found.containsKey(
+                                    SharedReference.attribute(sole.get().name()))) {
+                        return leave(anchor, group, SharedReference.in(found));
+                    }
                     NavigableMap<Long, Long> needed = new TreeMap<>();
                     SharedReference.in(found)
                             .forEach(other ->
@@ -141,9 +162,18 @@ public record SharedData(GatewayStore store, AbandonedData abandoned) {
                 unneeded.getLast()[1]++;
             }
             return AsyncLoop.each(unneeded, range -> store.blobs(blob.place()).remove(blob.id(), range[0], range[1]))
-                    .thenCompose(x -> blob.firstPiece() > 0 || blob.id().equals(anchor.id())
+                    .thenCompose(x -> blob.id().equals(anchor.id())
                             ? completedFuture(false)
-                            : endFirstPiece(blob, SharedReference.hasAny(needed, base, base + 1)));
+                            : endFirstPiece(
+                                    blob,
+                                    SharedReference.hasAny(
+                                            needed,
+                                            base,
+                                            base
+                                                    + Math.ceilDiv(
+                                                            requireNonNull(blob.share())
+                                                                    .blobLength(),
+                                                            blob.pieceBytes()))));
         });
     }
 

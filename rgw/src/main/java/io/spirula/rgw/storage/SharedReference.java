@@ -71,6 +71,14 @@ public record SharedReference(
         return last != null && last.getValue() > first;
     }
 
+    /** Returns whether this reference needs all pieces in some ranges. */
+    boolean hasAll(NavigableMap<Long, Long> ranges) {
+        return ranges.entrySet().stream().allMatch(range -> {
+            Map.Entry<Long, Long> own = pieces.floorEntry(range.getKey());
+            return own != null && own.getValue() >= range.getValue();
+        });
+    }
+
     Bytes toBytes() {
         return new Encoder()
                 .struct(

@@ -1,5 +1,7 @@
 package io.spirula.rgw.storage;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
 import io.spirula.rgw.message.S3Error;
@@ -8,7 +10,11 @@ import io.spirula.rgw.message.VersionReplacedException;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.Table;
 import java.time.Instant;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Data that a request has written or shared, and is about to commit. */
@@ -51,13 +57,19 @@ final class UncommittedData {
         return stored != null;
     }
 
-    /** Returns whether the data is certainly not committed if its request has failed with an error. */
-    boolean isRefused(Throwable error) {
+    /**
+     * Returns whether the data is certainly not committed if its request has failed with an error. A commit whose reply
+     * was lost may have seemed to fail, so the key is searched for the data.
+     */
+    CompletableFuture<Boolean> isRefused(Throwable error, Table index, Bytes key) {
         Throwable cause = Futures.cause(error);
-        return !mayBeSent
-                || cause instanceof S3Exception
-                || cause instanceof VersionReplacedException
-                || cause instanceof StoreException.Full
-                || cause instanceof StoreException.TableSealed;
+        if (!mayBeSent || cause instanceof StoreException.TableSealed) {
+            return completedFuture(true);
+        }
+        return cause instanceof S3Exception
+                        || cause instanceof VersionReplacedException
+                        || cause instanceof StoreException.Full
+                ? KeyHoldings.find(index, key, Set.of(hold)).thenApply(Map::isEmpty)
+                : completedFuture(false);
     }
 }

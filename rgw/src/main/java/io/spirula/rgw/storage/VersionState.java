@@ -117,6 +117,17 @@ public record VersionState(VersionName name, @Nullable ObjectVersion version, Ma
         return version != null && slot.isSameAs(version.content().slot());
     }
 
+    /** Returns the change that removes the version's mark, unless it has a newer one. */
+    RowCompareAndSet unmarking() {
+        return new RowCompareAndSet(name.key()).remove(name.markCell(), mark()).oneOfMany();
+    }
+
+    /** Returns whether the journal has another state of a marked version that is newer, even if the clocks differ. */
+    boolean isOlderThan(JournalEntry journaled) {
+        return VersionName.timeOf(requireNonNull(mark())).plusSeconds(1).isBefore(journaled.time())
+                && !toEntry(Instant.EPOCH).value().equals(journaled.value());
+    }
+
     /** Returns the journal's form of this state. */
     JournalEntry toEntry(Instant time) {
         RecordedVersion recorded = recorded();

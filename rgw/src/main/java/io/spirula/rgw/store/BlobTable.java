@@ -1,9 +1,14 @@
 package io.spirula.rgw.store;
 
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
+import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * The table with the gateway's records about blobs: the reservations of their ids, and their attributes if the driver
@@ -14,24 +19,33 @@ public record BlobTable(GatewayStore store) {
 
     /** Returns the value of a cell, or an empty one if there is none. */
     public CompletableFuture<Bytes> find(Bytes row, CellAddress cell) {
-        return store.table(NAME)
-                .read(row, List.of(cell))
+        return repairing(() -> store.table(NAME).read(row, List.of(cell)))
                 .thenApply(cells -> cells.getOrDefault(cell, Bytes.EMPTY))
                 .exceptionallyCompose(FutureFailures.orElse(StoreException.TableOrBlobNotFound.class, Bytes.EMPTY));
     }
 
     public CompletableFuture<Table.Page> scan(ScanPosition from, int max) {
-        return from.scan(store.table(NAME), max)
+        return repairing(() -> from.scan(store.table(NAME), max))
                 .exceptionallyCompose(FutureFailures.orElse(
                         StoreException.TableOrBlobNotFound.class, new Table.Page(List.of(), false)));
     }
 
     public CompletableFuture<Boolean> commit(RowCompareAndSet change) {
-        return store.table(NAME)
-                .commit(change)
+        return repairing(() -> store.table(NAME).commit(change))
                 .exceptionallyCompose(FutureFailures.on(
                         StoreException.TableOrBlobNotFound.class,
                         () -> store.createTable(NAME)
                                 .thenCompose(x -> store.table(NAME).commit(change))));
+    }
+
+    /** Replaces damaged shards with empty ones, because uploads need the table. A repair finds the blobs that leak. */
+    private <T> CompletableFuture<T> repairing(Supplier<CompletableFuture<T>> access) {
+        return access.get()
+                .exceptionallyCompose(error -> store.repair()
+                        .filter(driver -> Futures.cause(error) instanceof StoreException.Damaged)
+                        .map(driver -> driver.beginRebuild(NAME, true, () -> {})
+                                .thenCompose(ranges -> AsyncLoop.each(ranges, StoreRepair.RangeRebuild::finish))
+                                .thenCompose(x -> access.get()))
+                        .orElseGet(() -> failedFuture(error)));
     }
 }

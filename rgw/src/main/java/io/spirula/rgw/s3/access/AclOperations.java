@@ -47,7 +47,8 @@ public final class AclOperations {
                 .thenCompose(acl -> {
                     settings.ownership().requireEffective(acl);
                     settings.block().requireAllowed(acl);
-                    return call.update(version -> version.withOwner(acl.owner()).withAcl(acl.toStored()));
+                    return call.protect(
+                            version -> version.withOwner(acl.owner()).withAcl(acl.toStored()));
                 })
                 .thenApply(x -> Response.of(200));
     }

@@ -37,7 +37,7 @@ public final class LegalHold {
     private static CompletableFuture<Response> put(RequestContext call) {
         ObjectLock.requireLocks(call);
         String status = call.headers().get(HEADER);
-        return call.update(version -> version.withAttribute(ObjectAttributeNames.LEGAL_HOLD, status))
+        return call.protect(version -> version.withAttribute(ObjectAttributeNames.LEGAL_HOLD, status))
                 .thenApply(x -> Response.of(200));
     }
 }

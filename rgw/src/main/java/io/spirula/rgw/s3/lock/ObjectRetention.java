@@ -54,7 +54,7 @@ public final class ObjectRetention {
         boolean bypass = ObjectLock.bypass(call);
         Clock clock = call.clock();
         String mode = call.headers().get(Retention.MODE);
-        return call.update(version -> {
+        return call.protect(version -> {
                     Retention before = Retention.of(version);
                     Retention next = mode == null
                             ? null

@@ -186,7 +186,9 @@ public final class CompleteMultipartUpload implements S3Operation {
                             throw s3;
                         }
                         return current;
-                    });
+                    })
+                    .thenCompose(version ->
+                            call.objects().journalNow(call.key(), version).thenApply(x -> version));
         });
     }
 
