@@ -63,6 +63,14 @@ public interface GatewayStore extends AutoCloseable {
                                 .thenCompose(x -> blobs(place).write(id, index, data)));
     }
 
+    /**
+     * Counts the removals of first pieces that are in flight, by blob id, for {@link TableBlobAttributes}. A driver
+     * without {@link #repair} belongs to one process, and has one such map for all its threads.
+     */
+    default Map<String, Integer> blobsInRemoval() {
+        throw new UnsupportedOperationException("this driver keeps the attributes of blobs with their data");
+    }
+
     /** Returns the attributes of the blobs. */
     default BlobAttributes attributes() {
         return repair().<BlobAttributes>map(driver -> driver).orElseGet(() -> new TableBlobAttributes(this));

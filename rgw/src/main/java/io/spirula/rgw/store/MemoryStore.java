@@ -45,6 +45,7 @@ public final class MemoryStore implements GatewayStore {
 
     private final Map<String, TableData> tables = new HashMap<>();
     private final Map<String, Map<BlobPieceKey, Bytes>> places = new HashMap<>();
+    private final Map<String, Integer> blobsInRemoval = new HashMap<>();
     private final CacheInvalidationChannel notices = new LocalCacheInvalidationChannel();
 
     /** Returns an independent store with the same contents. */
@@ -83,6 +84,11 @@ public final class MemoryStore implements GatewayStore {
     @Override
     public BlobStore blobs(String place) {
         return new MemoryBlobs(places.computeIfAbsent(StoreNameValidator.check(place), unused -> new HashMap<>()));
+    }
+
+    @Override
+    public Map<String, Integer> blobsInRemoval() {
+        return blobsInRemoval;
     }
 
     @Override

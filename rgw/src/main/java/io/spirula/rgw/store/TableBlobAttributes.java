@@ -7,7 +7,7 @@ import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.AttemptOutcome;
-import java.util.List;
+import io.spirula.common.stream.FutureFailures;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -17,13 +17,10 @@ import java.util.concurrent.CompletableFuture;
  * Keeps the attributes of blobs in the {@link BlobTable}, for a driver whose pieces have none. They are stored before
  * the first piece and removed after it. A blob of an older release has a piece, but no attributes.
  */
-record TableBlobAttributes(GatewayStore store) implements BlobAttributes {
-    private static final CellAddress CELL = new CellAddress(TableSection.ATTRIBUTES);
+public record TableBlobAttributes(GatewayStore store) implements BlobAttributes {
+    public static final CellAddress CELL = new CellAddress(TableSection.ATTRIBUTES);
 
-    /** The attribute of a blob whose removal has begun. */
-    private static final String REMOVING = "removing";
-
-    private static final Codec<Map<String, Bytes>> CODEC = Codec.of(
+    public static final Codec<Map<String, Bytes>> CODEC = Codec.of(
             (all, out) -> out.map(all, (name, o) -> o.string(name), (value, o) -> o.bytes(value)),
             in -> in.map(Decoder::string, Decoder::bytes));
 
@@ -40,31 +37,55 @@ record TableBlobAttributes(GatewayStore store) implements BlobAttributes {
         return stored.isEmpty() ? Map.of() : CODEC.fromBytes(stored);
     }
 
-    /** A blob without attributes exists if its piece does after the commit, which a whole removal may have preceded. */
+    /**
+     * A removal may have missed the commit. It then still runs, or the piece is gone. A change that fails for this
+     * reason may have taken effect.
+     */
     @Override
     public CompletableFuture<Boolean> changeAttributes(String place, String id, AttributeChange change) {
-        Map<String, Bytes> expected = new TreeMap<>(change.expected());
-        expected.put(REMOVING, Bytes.EMPTY);
-        return commit(id, new AttributeChange(expected, change.values(), change.removed()))
-                .thenCompose(old -> old.isEmpty() || !old.get().isEmpty()
-                        ? completedFuture(old.isPresent())
-                        : store.blobs(place)
-                                .exists(id, 0)
-                                .thenCompose(exists -> exists
-                                        ? completedFuture(true)
-                                        : forget(id).thenApply(x -> false)));
+        return commit(id, change).thenCompose(old -> {
+            if (old.isEmpty() || !old.get().isEmpty() && !change.expected().containsValue(Bytes.EMPTY)) {
+                return completedFuture(old.isPresent());
+            }
+            boolean isRemoving = store.blobsInRemoval().containsKey(id);
+            return store.blobs(place)
+                    .exists(id, 0)
+                    .thenCompose(exists -> exists || !old.get().isEmpty()
+                            ? completedFuture(exists && !isRemoving)
+                            : forget(id).thenApply(x -> false));
+        });
     }
 
+    /** Commits nothing before the piece is gone, because a full disk may refuse every change until then. */
     @Override
     public CompletableFuture<Boolean> removeFirstPiece(String place, String id, Map<String, Bytes> expected) {
-        return commit(id, new AttributeChange(expected, Map.of(REMOVING, Bytes.of("yes")), List.of()))
-                .thenCompose(old -> old.isPresent()
-                        ? store.blobs(place).remove(id, 0, 1).thenCompose(x -> forget(id))
-                        : completedFuture(false));
+        return attributes(place, id).thenCompose(before -> {
+            if (!holds(expected, before)) {
+                return completedFuture(false);
+            }
+            Map<String, Integer> removals = store.blobsInRemoval();
+            removals.merge(id, 1, Integer::sum);
+            // A removal that has failed may still take effect, so it stays counted.
+            return attributes(place, id)
+                    .handle((found, error) -> error == null && holds(expected, found))
+                    .thenCompose(held -> (held ? store.blobs(place).remove(id, 0, 1) : CompletableFuture.allOf())
+                            .thenCompose(x -> {
+                                removals.computeIfPresent(id, (same, count) -> count == 1 ? null : count - 1);
+                                return held ? forget(id) : removeFirstPiece(place, id, expected);
+                            }));
+        });
     }
 
+    private static boolean holds(Map<String, Bytes> expected, Map<String, Bytes> attributes) {
+        return expected.entrySet().stream()
+                .allMatch(each -> each.getValue().equals(attributes.getOrDefault(each.getKey(), Bytes.EMPTY)));
+    }
+
+    /** Creates no table, for which the disk may be too full. */
     private CompletableFuture<Boolean> forget(String id) {
-        return new BlobTable(store).commit(new RowCompareAndSet(Bytes.of(id)).remove(CELL));
+        return store.table(BlobTable.NAME)
+                .commit(new RowCompareAndSet(Bytes.of(id)).remove(CELL))
+                .exceptionallyCompose(FutureFailures.orElse(StoreException.TableOrBlobNotFound.class, true));
     }
 
     /** Returns the stored attributes that it has replaced, or nothing if a precondition does not hold. */
@@ -72,8 +93,7 @@ record TableBlobAttributes(GatewayStore store) implements BlobAttributes {
         BlobTable table = new BlobTable(store);
         return AsyncLoop.retry(number -> table.find(Bytes.of(id), CELL).thenCompose(stored -> {
             Map<String, Bytes> all = new TreeMap<>(decode(stored));
-            if (!change.expected().entrySet().stream()
-                    .allMatch(e -> e.getValue().equals(all.getOrDefault(e.getKey(), Bytes.EMPTY)))) {
+            if (!holds(change.expected(), all)) {
                 return completedFuture(AttemptOutcome.done(Optional.empty()));
             }
             change.removed().forEach(all::remove);

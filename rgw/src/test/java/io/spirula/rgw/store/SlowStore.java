@@ -23,6 +23,9 @@ public final class SlowStore implements GatewayStore {
 
     /** True while reads and writes of blobs wait. */
     public boolean holdsBlobs;
+    /** True while removals of pieces wait. */
+    public boolean holdsRemovals;
+
     /** True while changes of rows wait. */
     public boolean holdsChanges;
 
@@ -84,6 +87,7 @@ public final class SlowStore implements GatewayStore {
     /** Carries out all calls, and holds none from now on. */
     public void release() {
         holdsBlobs = false;
+        holdsRemovals = false;
         holdsChanges = false;
         holdsCounters = false;
         holdsPages = false;
@@ -193,7 +197,7 @@ public final class SlowStore implements GatewayStore {
             @Override
             public CompletableFuture<Void> remove(String id, long first, long end) {
                 beforeCall.accept(false);
-                return isDamaged.test(id) ? damaged() : blobs.remove(id, first, end);
+                return isDamaged.test(id) ? damaged() : call(holdsRemovals, () -> blobs.remove(id, first, end));
             }
         };
     }
@@ -201,6 +205,11 @@ public final class SlowStore implements GatewayStore {
     @Override
     public CompletableFuture<Void> checkWritable() {
         return isWritable ? store.checkWritable() : CompletableFuture.failedFuture(new StoreException("read-only"));
+    }
+
+    @Override
+    public Map<String, Integer> blobsInRemoval() {
+        return store.blobsInRemoval();
     }
 
     @Override

@@ -223,6 +223,11 @@ record FaultInjectingZoneStore(GatewayStore store, SimZone zone, SimHost host, R
     }
 
     @Override
+    public Map<String, Integer> blobsInRemoval() {
+        return store.blobsInRemoval();
+    }
+
+    @Override
     public CacheInvalidationChannel notices() {
         return store.notices();
     }

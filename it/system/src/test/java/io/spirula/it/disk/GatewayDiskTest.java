@@ -7,6 +7,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.it.support.Tier;
+import io.spirula.rgw.store.AttributeChange;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.GatewayStore;
@@ -150,6 +151,7 @@ class GatewayDiskTest {
     @Test
     void objectsCanBeRemovedFromAFullDisk() throws Exception {
         get(table.commit(put(0)));
+        get(store.writePiece("STANDARD", "shared", 0, Bytes.of("data"), Map.of("owner", Bytes.of("key"))));
         int written = 0;
         try {
             for (; written < 100; written++) {
@@ -170,6 +172,11 @@ class GatewayDiskTest {
         assertThat(get(blobs.read("blob", written - 1, 0, PIECE.size()))).isEqualTo(PIECE);
         assertThat(get(table.commit(
                         new RowCompareAndSet(Bytes.of("row0")).remove(CELL).add("objects", -1))))
+                .isTrue();
+        assertThat(get(store.attributes()
+                        .changeAttributes("STANDARD", "shared", AttributeChange.setting("released", Bytes.of("1")))))
+                .isTrue();
+        assertThat(get(store.attributes().removeFirstPiece("STANDARD", "shared", Map.of())))
                 .isTrue();
         get(blobs.remove("blob", 0, written));
 

@@ -78,6 +78,7 @@ public final class FileStore implements GatewayStore {
     private final FileCommitThread committer;
     private final DiskIoTimeouts answers;
     private final Map<String, BlobDirectory> blobs;
+    private final Map<String, Integer> blobsInRemoval;
     private final CacheInvalidationChannel notices;
     private final DataBufferPool buffers;
     /** Whether this is the view of another instance, which owns the files and the threads. */
@@ -98,6 +99,7 @@ public final class FileStore implements GatewayStore {
         this.lock = lock;
         isView = false;
         blobs = new ConcurrentHashMap<>();
+        blobsInRemoval = new ConcurrentHashMap<>();
         notices = new LocalCacheInvalidationChannel();
         buffers = DataBufferPool.SHARED;
         space = new FreeSpaceReserve(directory);
@@ -137,6 +139,7 @@ public final class FileStore implements GatewayStore {
         durable = owner.durable;
         lock = owner.lock;
         blobs = owner.blobs;
+        blobsInRemoval = owner.blobsInRemoval;
         notices = owner.notices;
         buffers = owner.buffers;
         space = owner.space;
@@ -312,6 +315,11 @@ public final class FileStore implements GatewayStore {
     @Override
     public DataBufferPool buffers() {
         return buffers;
+    }
+
+    @Override
+    public Map<String, Integer> blobsInRemoval() {
+        return blobsInRemoval;
     }
 
     @Override

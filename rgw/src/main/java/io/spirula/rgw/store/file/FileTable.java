@@ -230,7 +230,8 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
 
     /**
      * Returns whether a change only adds data to the table and removes nothing. On a full disk only such changes are
-     * rejected, because deletions and garbage collection must continue.
+     * rejected, because deletions and garbage collection must continue. The latter adds fences, and attributes that
+     * release shared blobs.
      */
     static boolean onlyAdds(RowCompareAndSet change) {
         long growth = 0;
@@ -241,7 +242,10 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
             Optional<Bytes> old = change.expected().getOrDefault(e.getKey(), Optional.empty());
             growth += e.getValue().get().size() - old.map(Bytes::size).orElse(-1);
         }
-        return growth > 0;
+        return growth > 0
+                && !change.values().keySet().stream()
+                        .allMatch(cell ->
+                                cell.section() == TableSection.GARBAGE || cell.section() == TableSection.ATTRIBUTES);
     }
 
     @Override

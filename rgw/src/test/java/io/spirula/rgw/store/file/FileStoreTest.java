@@ -242,8 +242,13 @@ class FileStoreTest extends GatewayStoreContract {
 
     @Test
     void aFullDiskRefusesOnlyChangesThatAdd() {
-        CellAddress cell = new CellAddress(TableSection.GARBAGE);
+        CellAddress cell = new CellAddress(TableSection.RESERVATION);
         Bytes row = Bytes.of("row");
+        for (TableSection ofCollection : List.of(TableSection.GARBAGE, TableSection.ATTRIBUTES)) {
+            RowCompareAndSet change = new RowCompareAndSet(row).put(new CellAddress(ofCollection), row);
+            assertThat(FileTable.onlyAdds(change)).isFalse();
+            assertThat(FileTable.onlyAdds(change.put(cell, row))).isTrue();
+        }
         assertThat(FileTable.onlyAdds(new RowCompareAndSet(row).put(cell, Bytes.EMPTY)))
                 .isTrue();
         assertThat(FileTable.onlyAdds(
