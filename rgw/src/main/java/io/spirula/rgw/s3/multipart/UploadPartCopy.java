@@ -78,21 +78,27 @@ public final class UploadPartCopy implements S3Operation {
                 ? CompletableFuture.completedFuture(Optional.empty())
                 : ServerSideEncryption.ofParts(keys, call, upload)
                         .thenCompose(none -> source.recorded(keys, call, length))
-                        .thenCompose(data -> uploads.putSharedPart(
-                                call.key(),
-                                upload,
-                                number,
-                                data,
-                                from,
-                                length,
-                                () -> sumsOfPart(data, from, length, wanted)
-                                        .map(CompletableFuture::completedFuture)
-                                        .orElseGet(() -> source.read(keys, call, from, length, wanted, body -> {
-                                            call.keepAlive().start(source.responseHeaders(upload.attributes()));
-                                            return uploads.md5Of(body)
-                                                    .thenApply(md5 -> new MultipartUploads.PartSums(
-                                                            md5, ChecksumHeaders.values(body, wanted)));
-                                        }))));
+                        .thenCompose(data -> {
+                            call.keepAlive().start(source.responseHeaders(upload.attributes()));
+                            return uploads.putSharedPart(
+                                    call.key(),
+                                    upload,
+                                    number,
+                                    data,
+                                    from,
+                                    length,
+                                    () -> sumsOfPart(data, from, length, wanted)
+                                            .map(CompletableFuture::completedFuture)
+                                            .orElseGet(() -> source.read(
+                                                    keys,
+                                                    call,
+                                                    from,
+                                                    length,
+                                                    wanted,
+                                                    body -> uploads.md5Of(body)
+                                                            .thenApply(md5 -> new MultipartUploads.PartSums(
+                                                                    md5, ChecksumHeaders.values(body, wanted))))));
+                        });
         return shared.thenCompose(
                         part -> part.map(CompletableFuture::completedFuture).orElseGet(rewrite))
                 .thenApply(part -> {

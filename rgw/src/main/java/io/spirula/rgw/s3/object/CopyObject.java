@@ -113,13 +113,15 @@ public final class CopyObject implements S3Operation {
                     });
             CompletableFuture<Optional<ObjectVersion>> shared =
                     !original.isSmall() && isStoredAlike(object, original, requested)
-                            ? source.recorded(keys, call, original.size())
-                                    .thenCompose(data -> target.putShared(
-                                            call.key(),
-                                            draft.apply(md5 -> withData(attributes, original)),
-                                            data,
-                                            WriteConditions.of(call),
-                                            onItself))
+                            ? source.recorded(keys, call, original.size()).thenCompose(data -> {
+                                call.keepAlive().start(responseHeaders(source, attributes));
+                                return target.putShared(
+                                        call.key(),
+                                        draft.apply(md5 -> withData(attributes, original)),
+                                        data,
+                                        WriteConditions.of(call),
+                                        onItself);
+                            })
                             : CompletableFuture.completedFuture(Optional.empty());
             return shared.thenCompose(version ->
                             version.map(CompletableFuture::completedFuture).orElseGet(rewrite))
