@@ -47,7 +47,7 @@ public final class BlobReservations {
      * @param due the time from which none of its uploads can commit
      */
     public record Reservation(String name, String bucketId, String place, int ids, Instant due) {
-        static Reservation of(Table.Entry entry) {
+        public static Reservation of(Table.Entry entry) {
             return new Decoder(entry.value())
                     .struct(
                             1,
@@ -55,7 +55,7 @@ public final class BlobReservations {
                                     new Reservation(entry.row().utf8(), in.string(), in.string(), in.i32(), in.time()));
         }
 
-        String id(int number) {
+        public String id(int number) {
             return BlobOwner.idPrefix(bucketId) + name + HexFormat.of().toHexDigits(number);
         }
 

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.rgw.backtrace.Backtrace;
 import io.spirula.rgw.backtrace.BlobAddress;
 import io.spirula.rgw.store.AttributeChange;
 import io.spirula.rgw.store.BlobStore;
@@ -40,6 +41,22 @@ public record SharedReference(
                                         new TreeMap<>(in.map(Decoder::u64, Decoder::u64)),
                                         in.bytes())))
                 .toList();
+    }
+
+    /** Adds a copy's hold on one range to the attributes of the range's anchor, which may have lost it. */
+    public static void restore(Map<String, Bytes> attributes, String bucketId, Bytes key, BlobRef range) {
+        String attribute = attribute(range.hold());
+        NavigableMap<Long, Long> pieces = piecesOf(List.of(range));
+        if (attributes.containsKey(attribute)) {
+            in(Map.of(attribute, attributes.get(attribute)))
+                    .getFirst()
+                    .pieces
+                    .forEach((start, end) -> pieces.merge(start, end, Math::max));
+        }
+        attributes.put(SharedData.SHARED, Backtrace.SET);
+        attributes.put(
+                attribute,
+                new SharedReference(range.hold(), bucketId, key, Instant.EPOCH, joined(pieces), Bytes.EMPTY).toBytes());
     }
 
     static String attribute(String name) {

@@ -103,9 +103,10 @@ final class BackupCopy {
 
     /** Counts the missing bytes, and refuses to begin if they do not fit. */
     private void plan(BlobReferences references) throws IOException {
-        BackupPiece.forEach(references, piece -> {
+        BackupPiece.forEachOnce(references, piece -> {
             totalBytes += piece.fileBytes();
             missingBytes += piece.isIn(target.path()) ? 0 : piece.fileBytes();
+            return true;
         });
         for (Path file : databaseFiles()) {
             long bytes = Files.size(file);
@@ -188,6 +189,9 @@ final class BackupCopy {
         try (ExecutorService threads = Executors.newFixedThreadPool(
                 THREADS, Thread.ofPlatform().name("rgw-backup-copy").daemon().factory())) {
             BackupPiece.forEach(references, piece -> {
+                if (batch.stream().map(BackupPiece::name).anyMatch(piece.name()::equals)) { // It is shared.
+                    copyAll(batch, threads);
+                }
                 if (!piece.isIn(target.path()) && batch.add(piece) && batch.size() == BATCH_PIECES) {
                     copyAll(batch, threads);
                 }

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 
 /** One run that reads all states of a backup: first their databases, and then each piece once. */
 final class BackupVerification {
@@ -41,7 +41,10 @@ final class BackupVerification {
                 report("the state of " + state.name() + " is damaged: " + e.getMessage(), deletesDamaged);
             }
         }
-        forEachPiece((state, piece) -> totalBytes += piece.fileBytes());
+        forEachPiece((state, piece) -> {
+            totalBytes += piece.fileBytes();
+            return true;
+        });
         forEachPiece(this::read);
         return new StoreBackups.Result(latest.time(), totalBytes, 0, damaged);
     }
@@ -56,33 +59,32 @@ final class BackupVerification {
     }
 
     /** Visits all pieces of the latest state, and those of earlier ones that no later state seems to have. */
-    private void forEachPiece(BiConsumer<BackupStates.State, BackupPiece> visitor) {
+    private void forEachPiece(BiPredicate<BackupStates.State, BackupPiece> visitor) {
         BlobIdFilter seen = new BlobIdFilter(readable.getFirst().time().toEpochMilli());
         for (BackupStates.State state : readable) {
             try (MetadataDatabase db = MetadataDatabase.openCopy(backup, state.database())) {
-                new BlobReferences(db, () -> {}).forEach(reference -> {
-                    String id = reference.blob().id();
-                    if (state.equals(readable.getFirst()) || !seen.mayHave(id)) {
-                        for (long index = 0; index < reference.neededPieces(); index++) {
-                            visitor.accept(state, new BackupPiece(reference, index));
-                            seen.add(id);
-                        }
-                    }
+                BackupPiece.forEachOnce(new BlobReferences(db, () -> {}), piece -> {
+                    boolean isKnown = !state.equals(readable.getFirst()) && seen.mayHave(piece.name());
+                    seen.add(piece.name());
+                    return isKnown || visitor.test(state, piece);
                 });
             }
         }
     }
 
-    private void read(BackupStates.State state, BackupPiece piece) {
+    /** Returns whether the piece is intact. A damaged one is reported for each object that shares it. */
+    private boolean read(BackupStates.State state, BackupPiece piece) {
         Path file = piece.fileIn(backup);
-        if (!piece.isIntact(file) && (Files.exists(file) || !piece.reference().mayBeRemoved())) {
+        boolean isIntact = piece.isIntact(file);
+        if (!isIntact && (Files.exists(file) || !piece.reference().mayBeRemoved())) {
             damaged++;
             report(
                     "in the state of " + state.name() + ", " + piece.damageIn(backup),
                     deletesDamaged && file.toFile().delete());
         }
         readBytes += piece.fileBytes();
-        observer.progress(readBytes, totalBytes);
+        observer.progress(Math.min(readBytes, totalBytes), totalBytes);
+        return isIntact;
     }
 
     private void report(String line, boolean isDeleted) {

@@ -26,7 +26,7 @@ record BlobReferences(MetadataDatabase db, Runnable checkCancelled) {
      * @param neededPieces the number of the piece after the last one that the gateway may still read; 0 for garbage
      * @param mayBeRemoved whether garbage collection may have removed even these, because their bucket is deleted
      */
-    record Reference(Bytes key, BlobRef blob, long neededPieces, boolean mayBeRemoved) {}
+    record Reference(TableKeys table, Bytes key, BlobRef blob, long neededPieces, boolean mayBeRemoved) {}
 
     void forEach(Consumer<Reference> visitor) {
         List<Bytes> next = new ArrayList<>(List.of(Bytes.wrap(new byte[] {1}))); // Lower keys belong to no table.
@@ -44,13 +44,13 @@ record BlobReferences(MetadataDatabase db, Runnable checkCancelled) {
         for (TableSection section : List.of(TableSection.CURRENT, TableSection.VERSION)) {
             each(table, section, entry -> {
                 for (BlobRef blob : blobs(table, entry.row(), ObjectVersion.CODEC.fromBytes(entry.value()))) {
-                    visitor.accept(new Reference(entry.row(), blob, blob.pieces(), false));
+                    visitor.accept(new Reference(table, entry.row(), blob, blob.pieces(), false));
                 }
             });
         }
         each(table, TableSection.PART, entry -> {
             for (BlobRef blob : UploadedPart.CODEC.fromBytes(entry.value()).blobs()) {
-                visitor.accept(new Reference(entry.row(), blob, blob.pieces(), isSealed));
+                visitor.accept(new Reference(table, entry.row(), blob, blob.pieces(), isSealed));
             }
         });
         for (TableSection section : List.of(TableSection.GARBAGE, TableSection.DOUBTFUL)) {
@@ -61,7 +61,7 @@ record BlobReferences(MetadataDatabase db, Runnable checkCancelled) {
                 for (BlobRef blob : garbage.blobs()) {
                     long needed = Math.min(left, blob.pieces());
                     left -= needed;
-                    visitor.accept(new Reference(entry.row(), blob, needed, isSealed));
+                    visitor.accept(new Reference(table, entry.row(), blob, needed, isSealed));
                 }
             });
         }

@@ -42,10 +42,11 @@ final class DatabaseRebuild {
     /**
      * Rebuilds the database. After a crash, the store has either the old database or the new one.
      *
+     * @param isInUse whether uploads may be running
      * @param isCancelled is asked for each entry. The rebuild fails as soon as it returns true.
      * @throws StoreException without a change of data, if space is lacking or if users, buckets or policies are lost
      */
-    void run(BooleanSupplier isCancelled) throws IOException {
+    void run(boolean isInUse, BooleanSupplier isCancelled) throws IOException {
         long bytes = db.tableBytes();
         if (Files.getFileStore(directory).getUsableSpace() < bytes + FreeSpaceReserve.RESERVE_BYTES) {
             throw new StoreException("its copy needs " + (bytes + FreeSpaceReserve.RESERVE_BYTES) + " free bytes");
@@ -56,7 +57,11 @@ final class DatabaseRebuild {
             DatabaseDirectories.delete(directories.rebuilt());
             Files.createDirectory(directories.rebuilt(), FileStore.OWNER_ONLY);
             try (MetadataDatabase copy = MetadataDatabase.create(directory, directories.rebuilt(), log)) {
-                fill(copy, isCancelled);
+                fill(copy, isInUse, () -> {
+                    if (isCancelled.getAsBoolean()) {
+                        throw new StoreException("the rebuild is cancelled");
+                    }
+                });
                 copy.flush();
             } catch (IOException | RuntimeException e) {
                 DatabaseDirectories.delete(directories.rebuilt());
@@ -71,14 +76,12 @@ final class DatabaseRebuild {
         LostBlobFiles.move(directory, log);
     }
 
-    private void fill(MetadataDatabase copy, BooleanSupplier isCancelled) throws IOException {
+    private void fill(MetadataDatabase copy, boolean isInUse, Runnable checkCancelled) throws IOException {
         List<LostKeyRange> gaps;
         try (CommitBatch batch = new CommitBatch(copy)) {
             batch.put(FileStore.FORMAT, FileStore.VERSION);
             gaps = SalvageSource.salvage(rocks, (key, value) -> {
-                if (isCancelled.getAsBoolean()) {
-                    throw new StoreException("the rebuild is cancelled");
-                }
+                checkCancelled.run();
                 batch.put(RootTableMirror.original(Bytes.wrap(key)), Bytes.wrap(value));
                 batch.writeIfFull();
             });
@@ -101,14 +104,24 @@ final class DatabaseRebuild {
             throw new IOException(e.getMessage(), e);
         }
         if (!gaps.isEmpty()) {
-            listLostBlobs(copy, isCancelled);
+            SalvagedBlobTable blobs = new SalvagedBlobTable(copy);
+            blobs.restoreReferences(new BlobReferences(copy, checkCancelled));
+            BlobIdFilter reserved = blobs.removeReservations();
+            if (!isInUse) {
+                listLostBlobs(copy, checkCancelled, new BlobIdFilter(0));
+            } else if (gaps.stream().anyMatch(gap -> SalvagedBlobTable.KEYS.overlaps(gap, TableSection.RESERVATION))) {
+                log.warn("the data files of lost objects stay in place: they may belong to running uploads");
+            } else {
+                listLostBlobs(copy, checkCancelled, reserved);
+            }
         }
     }
 
     /** Lists the data files of lost objects. A failure costs only space, and must not prevent the rebuild. */
-    private void listLostBlobs(MetadataDatabase copy, BooleanSupplier isCancelled) throws IOException {
+    private void listLostBlobs(MetadataDatabase copy, Runnable checkCancelled, BlobIdFilter uploads)
+            throws IOException {
         try {
-            new LostBlobFiles(copy, isCancelled).list(directory, directories.rebuilt());
+            new LostBlobFiles(copy, checkCancelled).list(directory, directories.rebuilt(), uploads);
         } catch (IOException | RuntimeException e) {
             LostBlobFiles.deleteList(directories.rebuilt());
             log.warn("the data files of lost objects stay in place: " + e);

@@ -203,7 +203,7 @@ final class DatabaseScrubber {
                 if (!rocks.toleratesDamage() || rocks.hasFailedWrite()) { // On a full disk, RocksDB may not open again.
                     reopen(true);
                 }
-                new DatabaseRebuild(directory, db, log, clock.now()).run(this::isStopping);
+                new DatabaseRebuild(directory, db, log, clock.now()).run(thread.isAlive(), this::isStopping);
                 errors.drainPermits();
                 rocks.errors().takeCorruptionReport();
                 unexplained = 0;

@@ -1,7 +1,7 @@
 package io.spirula.rgw.store.file;
 
 import io.spirula.common.store.DirectoryFsync;
-import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.storage.BlobRef;
 import java.io.BufferedReader;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -17,7 +17,6 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 
 /**
  * Finds the files below {@code blobs} that a rebuilt database no longer refers to, and moves them to
@@ -31,19 +30,27 @@ final class LostBlobFiles {
     private static final String DESTINATION = "blobs.lost";
 
     private final MetadataDatabase db;
-    private final BooleanSupplier isCancelled;
+    private final Runnable checkCancelled;
 
     /** Prepares the search in a complete copy, while the store refuses writes. */
-    LostBlobFiles(MetadataDatabase copy, BooleanSupplier isCancelled) {
+    LostBlobFiles(MetadataDatabase copy, Runnable checkCancelled) {
         db = copy;
-        this.isCancelled = isCancelled;
+        this.checkCancelled = checkCancelled;
     }
 
-    /** Writes the list durably to {@code database}. */
-    void list(Path directory, Path database) throws IOException {
-        BlobIdFilter used = new BlobIdFilter(0);
-        new BlobReferences(db, this::requireNotCancelled)
-                .forEach(reference -> used.add(reference.blob().id()));
+    /**
+     * Writes the list durably to {@code database}.
+     *
+     * @param used the ids that running uploads may have. The ids to which the database refers are added.
+     */
+    void list(Path directory, Path database, BlobIdFilter used) throws IOException {
+        new BlobReferences(db, checkCancelled).forEach(reference -> {
+            BlobRef blob = reference.blob();
+            used.add(blob.id());
+            if (blob.share() != null) {
+                used.add(blob.share().anchor());
+            }
+        });
         Path blobs = directory.resolve(FileStore.BLOBS);
         try (FileOutputStream file = new FileOutputStream(database.resolve(LIST).toFile());
                 Writer list = new OutputStreamWriter(file, StandardCharsets.UTF_8)) {
@@ -52,7 +59,7 @@ final class LostBlobFiles {
                         @Override
                         public FileVisitResult visitFile(Path piece, BasicFileAttributes attributes)
                                 throws IOException {
-                            requireNotCancelled();
+                            checkCancelled.run();
                             Path relative = blobs.relativize(piece);
                             if (relative.getNameCount() == BlobDirectory.DEPTH && used.isUnused(piece)) {
                                 list.write(relative + "\n");
@@ -75,12 +82,6 @@ final class LostBlobFiles {
     /** Deletes a list whose last line may be incomplete. */
     static void deleteList(Path database) throws IOException {
         Files.deleteIfExists(database.resolve(LIST));
-    }
-
-    private void requireNotCancelled() {
-        if (isCancelled.getAsBoolean()) {
-            throw new StoreException("the rebuild is cancelled");
-        }
     }
 
     /** Moves the files that the store's database lists, if any. After a failure, the next start tries again. */

@@ -35,6 +35,10 @@ final class TableKeys {
         return new TableKeys(key.slice(0, end).utf8());
     }
 
+    String name() {
+        return new String(prefix, 0, prefix.length - 1, StandardCharsets.US_ASCII);
+    }
+
     /** Returns the key that exists if the table exists. It is also the table's first key. */
     Bytes table() {
         return Bytes.wrap(prefix);

@@ -27,7 +27,10 @@ import io.spirula.rgw.storage.NewObjectMetadata;
 import io.spirula.rgw.storage.ObjectAttributeNames;
 import io.spirula.rgw.storage.ObjectListing;
 import io.spirula.rgw.storage.ObjectVersion;
+import io.spirula.rgw.storage.RecordedVersion;
 import io.spirula.rgw.storage.Versioning;
+import io.spirula.rgw.store.BlobStore;
+import io.spirula.rgw.store.BlobTable;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
@@ -47,6 +50,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -575,6 +579,68 @@ class DatabaseRepairTest {
         assertThat(damageLog()).contains("blobs.lost");
     }
 
+    /** The rows that a gap would take are removed, and the gap is elsewhere. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void sharedDataGoesWithItsLastCopyThoughItsReferencesOrItsOwnerAreLost(boolean losesOwner) throws IOException {
+        Path file = newest(".sst");
+        Bytes large = Bytes.zeros(20_000);
+        var metadata = new NewObjectMetadata("", "STANDARD", large.size(), Bytes.EMPTY, Map.of(), Map::of);
+        List<Bytes> keys = Stream.of("owner", "first", "second").map(Bytes::of).toList();
+        try (Gateway gateway = Gateway.open(directory)) {
+            BucketObjects objects = gateway.objects();
+            var source = new RecordedVersion(
+                    get(() -> objects.put(keys.getFirst(), metadata, ByteSource.of(large), _ -> {})), Bytes.EMPTY);
+            for (Bytes key : keys.subList(1, 3)) {
+                assertThat(get(() -> objects.putShared(key, metadata, source, _ -> {}, false)))
+                        .isPresent();
+            }
+            Table index = gateway.layer.storage().index(gateway.bucket());
+            get(() -> losesOwner
+                    ? index.commit(new RowCompareAndSet(keys.getFirst()).remove(BucketIndexEntry.CELL))
+                            .thenAccept(_ -> {})
+                    : gateway.store.dropTable(BlobTable.NAME));
+        }
+        spoil(file, 9000);
+        try (Gateway gateway = Gateway.open(directory)) {
+            assertThat(damageLog()).contains("rebuilt the database");
+            BucketObjects objects = gateway.objects();
+            for (Bytes key : keys.subList(losesOwner ? 1 : 0, 3)) {
+                assertThat(fileNames("blobs")).hasSize(1);
+                String id = requireNonNull(get(() -> objects.find(key, null))).id();
+                get(() -> objects.delete(key, id, "", _ -> {}));
+                get(() -> gateway.layer.storage().garbageCollector().collect(true));
+            }
+            assertThat(fileNames("blobs")).isEmpty();
+        }
+    }
+
+    @Test
+    void anUploadThatOutlastsARebuildKeepsItsFiles() throws IOException {
+        Bytes key = Bytes.of("slow");
+        Bytes start = Bytes.zeros(BlobStore.PIECE_BYTES + 1);
+        var metadata = new NewObjectMetadata("", "STANDARD", start.size(), Bytes.EMPTY, Map.of(), Map::of);
+        try (Gateway gateway = Gateway.open(directory)) {
+            BucketObjects objects = gateway.objects();
+            CompletableFuture<Bytes> end = new CompletableFuture<>();
+            var chunks = List.of(CompletableFuture.completedFuture(start), end).iterator();
+            var upload =
+                    get(() -> CompletableFuture.completedFuture(objects.put(key, metadata, chunks::next, _ -> {})));
+            awaitUntil(() -> directory.resolve("blobs").toFile().list().length > 0);
+            spoil(newest(".sst"), 9000);
+            gateway.store.scrubDatabase();
+            assertThat(damageLog()).contains("rebuilt the database");
+            REACTOR.execute(() -> end.complete(Bytes.EMPTY));
+            get(() -> upload);
+            assertThat(fileNames("blobs")).hasSize(2);
+        }
+    }
+
+    private static void awaitUntil(BooleanSupplier condition) {
+        get(() -> AsyncLoop.whileTrue(
+                () -> AsyncLoop.pause(REACTOR, Duration.ofMillis(20)).thenApply(_ -> !condition.getAsBoolean())));
+    }
+
     @Test
     void anInterruptedMoveOfTheDataFilesOfLostObjectsIsCompleted() throws IOException {
         Files.createFile(
@@ -678,8 +744,7 @@ class DatabaseRepairTest {
         try (Gateway gateway = Gateway.open(directory)) {
             spoil(newest(".sst"), 9000);
             assertThat(gateway.lost()).isNotEmpty();
-            get(() -> AsyncLoop.whileTrue(() -> AsyncLoop.pause(REACTOR, Duration.ofMillis(20))
-                    .thenApply(_ -> gateway.store.backgroundFailures() < 2)));
+            awaitUntil(() -> gateway.store.backgroundFailures() >= 2);
             assertThat(damageLog()).contains("rebuilt the database");
             assertThat(gateway.lost()).hasSizeBetween(1, 20);
             gateway.put(ALL.subList(1, OBJECTS), 2);
@@ -716,7 +781,7 @@ class DatabaseRepairTest {
         try (Gateway gateway = Gateway.open(directory)) {
             var log = new DamageLog(directory, REACTOR.clock());
             var rebuild = new DatabaseRebuild(directory, gateway.store.db, log, Instant.EPOCH);
-            assertThatThrownBy(() -> rebuild.run(() -> true)).hasMessageContaining("cancelled");
+            assertThatThrownBy(() -> rebuild.run(true, () -> true)).hasMessageContaining("cancelled");
             assertThat(directory.resolve("db.new")).doesNotExist();
             assertThat(gateway.lost()).isEmpty();
             get(gateway.store::checkWritable);

@@ -86,6 +86,20 @@ class StoreBackupsTest {
             return upload;
         }
 
+        /** Makes an object that shares a range of another one. */
+        void copy(String from, String to, long offset, long length) {
+            BucketObjects objects = objects();
+            MultipartUploads uploads = objects.uploads();
+            MultipartUpload upload = get(() -> uploads.start(Bytes.of(to), metadata(0), ""));
+            var sums = CompletableFuture.completedFuture(new MultipartUploads.PartSums("0".repeat(32), Map.of()));
+            get(() -> objects.find(Bytes.of(from), null)
+                            .thenCompose(version -> objects.recorded(Bytes.of(from), requireNonNull(version)))
+                            .thenCompose(source ->
+                                    uploads.putSharedPart(Bytes.of(to), upload, 1, source, offset, length, () -> sums)))
+                    .orElseThrow();
+            complete(to, upload);
+        }
+
         void complete(String key, MultipartUpload upload) {
             MultipartUploads uploads = objects().uploads();
             get(() -> uploads.complete(
@@ -267,6 +281,53 @@ class StoreBackupsTest {
     }
 
     @Test
+    void sharedDataIsCountedAndCopiedOnceAndItsDamageNamesEachObject() throws IOException {
+        Stream.of("b", "c", "d").forEach(key -> live.copy("a", key, 0, SIZE));
+        StoreBackups.Result result = backUp();
+        assertThat(List.of(result.totalBytes(), result.copiedBytes())).allMatch(bytes -> bytes < 2 * SIZE);
+        assertThat(StoreBackups.verify(backup, false, observer(_ -> {})).totalBytes())
+                .isLessThan(2 * SIZE);
+        try (Gateway restored = restore()) {
+            for (String key : List.of("a", "c", "b", "d")) {
+                assertThat(restored.read(key)).containsValue(data(1, SIZE));
+                restored.delete(key);
+                restored.collectGarbage();
+            }
+            assertThat(files(restored.store.blobDirectory(), "")).isEmpty();
+        }
+        damage(files(backup.resolve("blobs"), "").getFirst());
+        assertThat(verify(false)).isEqualTo(4);
+    }
+
+    @Test
+    void aRangeNeedsOnlyItsOwnPiecesAndHidesNoneOfAnEarlierState() throws IOException {
+        int piece = BlobStore.PIECE_BYTES;
+        Bytes large = data(2, 2 * piece + 10);
+        live.put("a", large);
+        backUp();
+        live.copy("a", "range", piece + 5, piece);
+        live.delete("a");
+        live.collectGarbage();
+        backUp();
+        assertThat(verify(false)).isZero();
+        Path first = files(backup.resolve("blobs"), ".0").getFirst();
+        damage(first);
+        assertThat(verify(true)).isOne();
+        assertThat(damage).singleElement().asString().contains("the object 'a'");
+        backUpKeeping(0);
+        assertThat(verify(false)).isZero();
+        try (Gateway restored = restore()) {
+            restored.copy("range", "again", 0, piece);
+            restored.delete("range");
+            restored.collectGarbage();
+            assertThat(restored.read("again")).containsValue(large.slice(piece + 5, piece));
+            restored.delete("again");
+            restored.collectGarbage();
+            assertThat(files(restored.store.blobDirectory(), "")).isEmpty();
+        }
+    }
+
+    @Test
     void aDeletedObjectOutlivesManyBackups() throws IOException {
         Files.writeString(root.resolve("live/wrapped-by"), "the first key");
         String before = backUp().time().toString().substring(0, 10);
@@ -403,7 +464,7 @@ class StoreBackupsTest {
     void anEmptyOrRebuiltStoreDoesNotReplaceTheBackupUnlessForced() throws IOException {
         backUp();
         new DatabaseRebuild(root.resolve("live"), live.store.db, new DamageLog(root, REACTOR.clock()), Instant.EPOCH)
-                .run(() -> false);
+                .run(true, () -> false);
         assertThatThrownBy(this::backUp).hasMessageContaining("before a restore or a rebuild");
         try (Gateway empty = Gateway.open(root.resolve("bare mount point"))) {
             assertThatThrownBy(() -> empty.store.backups().create(backup, false, observer(_ -> {})))
