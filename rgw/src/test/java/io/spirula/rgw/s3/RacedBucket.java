@@ -69,6 +69,8 @@ final class RacedBucket {
         List.of("1", "2").forEach(part -> put(upload + "&partNumber=" + part, part));
         first.now = first.now.plus(Duration.ofDays(100));
         second.now = first.now;
+        // The examination of the expired reservations takes a step for each of their ids.
+        first.gateway.storage().garbageCollector().collect(false).join();
     }
 
     /** Creates a copy with gateways of its own. */

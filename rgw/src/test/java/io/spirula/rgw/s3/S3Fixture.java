@@ -26,6 +26,7 @@ import io.spirula.rgw.operation.DefaultOwnership;
 import io.spirula.rgw.operation.GatewayApi;
 import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.User;
+import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.MemoryStore;
 import io.spirula.rgw.store.SlowStore;
 import io.spirula.rgw.store.VirtualReactor;
@@ -168,8 +169,23 @@ public final class S3Fixture {
             S3ServiceOptions options,
             EncryptionSettings encryption,
             EndpointCheck endpoints) {
+        this(store, store, seed, options, encryption, endpoints);
+    }
+
+    /** Creates a gateway on another driver, whose futures must be complete at once. {@link #store} stays empty. */
+    public S3Fixture(GatewayStore driver, int seed) {
+        this(new MemoryStore(), driver, seed, OPTIONS, ENCRYPTION, EndpointCheck.NONE);
+    }
+
+    private S3Fixture(
+            MemoryStore store,
+            GatewayStore driver,
+            int seed,
+            S3ServiceOptions options,
+            EncryptionSettings encryption,
+            EndpointCheck endpoints) {
         this.store = store;
-        slow = new SlowStore(store);
+        slow = new SlowStore(driver);
         gateway = GatewayStorageLayer.open(slow, clock, new Random(seed), Duration.ZERO, encryption)
                 .join();
         gateway.enableCache();

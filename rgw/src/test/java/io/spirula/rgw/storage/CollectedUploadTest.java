@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 class CollectedUploadTest {
     private static final Bytes KEY = Bytes.of("key");
     private static final int PIECE = 4 << 20;
+    private static final String FENCED = "The data was removed as garbage before its upload ended.";
 
     private final S3Fixture s3 = new S3Fixture();
     private final List<String> blobs = new ArrayList<>();
@@ -35,27 +36,27 @@ class CollectedUploadTest {
                 .objects(s3.gateway.buckets().find("", "bucket").join());
     }
 
-    /** A body of two pieces. All garbage is collected before the second one. */
+    /** A body of four pieces. All garbage is collected before the third one, when only the first is written. */
     private final ByteSource body = new ByteSource() {
         private int calls;
 
         @Override
         public CompletableFuture<Bytes> next() {
-            if (++calls == 2) {
+            if (++calls == 3) {
                 GarbageCollector collector = s3.gateway.storage().garbageCollector();
+                collector.collect(true).join();
                 collector
                         .list(true, waiting -> blobs.addAll(waiting.blobs().keySet()))
                         .join();
-                collector.collect(true).join();
             }
-            return CompletableFuture.completedFuture(calls > 2 ? Bytes.EMPTY : Bytes.wrap(new byte[PIECE]));
+            return CompletableFuture.completedFuture(calls > 4 ? Bytes.EMPTY : Bytes.wrap(new byte[PIECE]));
         }
     };
 
     @Test
     void anObjectIsRefusedAndLeavesNothing() {
-        NewObjectMetadata draft = new NewObjectMetadata("alice", "STANDARD", 2 * PIECE, Bytes.EMPTY, Map.of(), Map::of);
-        assertFailsAndLeavesNothing(objects.put(KEY, draft, body, version -> {}));
+        NewObjectMetadata draft = new NewObjectMetadata("alice", "STANDARD", 4 * PIECE, Bytes.EMPTY, Map.of(), Map::of);
+        assertFailsAndLeavesNothing(objects.put(KEY, draft, body, version -> {}), FENCED);
     }
 
     @Test
@@ -63,15 +64,15 @@ class CollectedUploadTest {
         NewObjectMetadata draft = new NewObjectMetadata("alice", "STANDARD", 0, Bytes.EMPTY, Map.of(), Map::of);
         MultipartUploads uploads = objects.uploads();
         MultipartUpload upload = uploads.start(KEY, draft, "alice").join();
-        assertFailsAndLeavesNothing(uploads.putPart(KEY, upload, 1, 2 * PIECE, body, null, md5 -> Map.of()));
+        assertFailsAndLeavesNothing(uploads.putPart(KEY, upload, 1, 4 * PIECE, body, null, md5 -> Map.of()), FENCED);
     }
 
     @Test
     void anUploadThatNeverEndsLeavesNothingAfterTheNextCollection() {
-        NewObjectMetadata draft = new NewObjectMetadata("alice", "STANDARD", 3 * PIECE, Bytes.EMPTY, Map.of(), Map::of);
+        NewObjectMetadata draft = new NewObjectMetadata("alice", "STANDARD", 5 * PIECE, Bytes.EMPTY, Map.of(), Map::of);
         int[] calls = {0};
         assertThat(objects.put(
-                        KEY, draft, () -> ++calls[0] > 2 ? new CompletableFuture<>() : body.next(), version -> {}))
+                        KEY, draft, () -> ++calls[0] > 4 ? new CompletableFuture<>() : body.next(), version -> {}))
                 .isNotDone();
         assertThat(s3.store.blobs("STANDARD").read(blobs.getFirst(), 1, 0, 1)).isCompleted();
 
@@ -84,25 +85,25 @@ class CollectedUploadTest {
     void aCommitThatConflictsWithItsOwnRepetitionKeepsItsData() {
         s3.slow.isRepeated = change -> change.values().containsKey(BucketIndexEntry.CELL);
         String data = "x".repeat(BlobWriter.INLINE_BYTES + 1);
-        assertThat(s3.sendAs("alice", "PUT", "/bucket/key", data).code()).isEqualTo("SlowDown");
+        assertThat(s3.sendAs("alice", "PUT", "/bucket/key", data).status()).isEqualTo(200);
         s3.gateway.storage().garbageCollector().collect(true).join();
         assertThat(s3.send("GET", "/bucket/key").body()).isEqualTo(data);
     }
 
     @Test
     void anUploadOfMoreThanADayLeavesNothing() {
-        NewObjectMetadata draft = new NewObjectMetadata("alice", "STANDARD", 2 * PIECE, Bytes.EMPTY, Map.of(), Map::of);
+        NewObjectMetadata draft = new NewObjectMetadata("alice", "STANDARD", 4 * PIECE, Bytes.EMPTY, Map.of(), Map::of);
         ByteSource slow = () -> {
             s3.now = s3.now.plus(Duration.ofDays(2));
             return body.next();
         };
-        assertFailsAndLeavesNothing(objects.put(KEY, draft, slow, version -> {}));
+        assertFailsAndLeavesNothing(
+                objects.put(KEY, draft, slow, version -> {}), "The upload has taken more than a day.");
     }
 
     /** Clients repeat requests that get SlowDown. */
-    private void assertFailsAndLeavesNothing(CompletableFuture<?> upload) {
-        assertThatThrownBy(upload::join)
-                .hasRootCauseMessage("The data was removed as garbage before its upload ended.");
+    private void assertFailsAndLeavesNothing(CompletableFuture<?> upload, String message) {
+        assertThatThrownBy(upload::join).hasRootCauseMessage(message);
         assertThat(blobs).hasSize(1);
         assertThatThrownBy(() -> s3.store
                         .blobs("STANDARD")

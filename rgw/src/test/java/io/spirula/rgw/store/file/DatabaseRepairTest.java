@@ -624,8 +624,8 @@ class DatabaseRepairTest {
             BucketObjects objects = gateway.objects();
             CompletableFuture<Bytes> end = new CompletableFuture<>();
             var chunks = List.of(CompletableFuture.completedFuture(start), end).iterator();
-            var upload =
-                    get(() -> CompletableFuture.completedFuture(objects.put(key, metadata, chunks::next, _ -> {})));
+            var upload = CompletableFuture.completedFuture(key)
+                    .thenComposeAsync(_ -> objects.put(key, metadata, chunks::next, _ -> {}), REACTOR);
             awaitUntil(() -> directory.resolve("blobs").toFile().list().length > 0);
             spoil(newest(".sst"), 9000);
             gateway.store.scrubDatabase();

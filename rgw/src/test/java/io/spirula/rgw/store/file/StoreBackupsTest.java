@@ -17,6 +17,7 @@ import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.MultipartUpload;
 import io.spirula.rgw.storage.MultipartUploads;
 import io.spirula.rgw.storage.NewObjectMetadata;
+import io.spirula.rgw.storage.UploadedPart;
 import io.spirula.rgw.storage.Versioning;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.StoreException;
@@ -29,6 +30,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -92,11 +94,11 @@ class StoreBackupsTest {
             MultipartUploads uploads = objects.uploads();
             MultipartUpload upload = get(() -> uploads.start(Bytes.of(to), metadata(0), ""));
             var sums = CompletableFuture.completedFuture(new MultipartUploads.PartSums("0".repeat(32), Map.of()));
-            get(() -> objects.find(Bytes.of(from), null)
-                            .thenCompose(version -> objects.recorded(Bytes.of(from), requireNonNull(version)))
-                            .thenCompose(source ->
-                                    uploads.putSharedPart(Bytes.of(to), upload, 1, source, offset, length, () -> sums)))
-                    .orElseThrow();
+            Optional<UploadedPart> part = get(() -> objects.find(Bytes.of(from), null)
+                    .thenCompose(version -> objects.recorded(Bytes.of(from), requireNonNull(version)))
+                    .thenCompose(source ->
+                            uploads.putSharedPart(Bytes.of(to), upload, 1, source, offset, length, () -> sums)));
+            assertThat(part).isPresent();
             complete(to, upload);
         }
 
