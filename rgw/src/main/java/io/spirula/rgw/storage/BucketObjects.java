@@ -488,10 +488,12 @@ public final class BucketObjects {
      */
     public CompletableFuture<ObjectVersion> transition(Bytes key, ObjectVersion version, String storageClass) {
         PackSlot slot = version.content().slot();
-        return slot == null
-                        || store.driver()
-                                .isSamePool(
-                                        slot.pack().place(), store.placement().place(storageClass))
+        // An unpacked version may have been packed since it was read.
+        String place = slot == null
+                ? store.placement().place(version.storageClass())
+                : slot.pack().place();
+        return !version.isSmall()
+                        || store.driver().isSamePool(place, store.placement().place(storageClass))
                 ? mover(key).transition(index, version, storageClass)
                 // The packer takes it from the index to the other pool.
                 : smallBody(key, version)
