@@ -96,6 +96,7 @@ public record PoolJournal(GatewayStore store, String place, String bucketId, Clo
                 .thenApply(data -> Optional.of(new StoredHead(
                         JournalHead.fromBytes(data.slice(0, Math.max(0, data.size() - Long.BYTES))), revisionOf(data))))
                 .exceptionallyCompose(FutureFailures.orElse(StoreException.TableOrBlobNotFound.class, Optional.empty()))
+                .exceptionallyCompose(FutureFailures.orElse(StoreException.MissingPool.class, Optional.empty()))
                 .exceptionallyCompose(DamagedJournalException::translate);
     }
 

@@ -52,6 +52,13 @@ public class StoreException extends RuntimeException {
         }
     }
 
+    /** The pool of a storage class does not exist. */
+    public static final class MissingPool extends StoreException {
+        public MissingPool(String name) {
+            super("the pool '" + name + "' does not exist");
+        }
+    }
+
     /** The store has no space left, or the user's or the pool's quota is used up. */
     public static final class Full extends StoreException {
         public Full(String message) {

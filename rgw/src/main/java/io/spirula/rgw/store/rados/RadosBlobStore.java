@@ -37,13 +37,6 @@ record RadosBlobStore(
     private static final int LISTED_OBJECTS = 1000;
     private static final String FIRST_PIECE = ".0";
 
-    /** The pool of a storage class does not exist. */
-    static final class MissingPool extends StoreException {
-        MissingPool(String name) {
-            super("the pool '" + name + "' does not exist");
-        }
-    }
-
     private static Bytes object(String id, long index) {
         return Bytes.of(StoreNameValidator.check(id) + "." + index);
     }
@@ -164,7 +157,7 @@ record RadosBlobStore(
      */
     private static CompletableFuture<Void> doneIfGone(Throwable error) {
         StoreException failure = RadosErrors.of(error);
-        return failure instanceof StoreException.TableOrBlobNotFound || failure instanceof MissingPool
+        return failure instanceof StoreException.TableOrBlobNotFound || failure instanceof StoreException.MissingPool
                 ? CompletableFuture.allOf()
                 : CompletableFuture.failedFuture(failure);
     }

@@ -284,7 +284,7 @@ public final class RadosStore implements GatewayStore {
         return rados.ioCtx(name).handle((io, error) -> {
             if (error != null) {
                 throw RadosErrors.errno(error) == Errno.ENOENT
-                        ? new RadosBlobStore.MissingPool(name)
+                        ? new StoreException.MissingPool(name)
                         : RadosErrors.of(error);
             }
             dataPoolCheck.accept(name);
