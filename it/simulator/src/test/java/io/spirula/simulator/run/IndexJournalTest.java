@@ -135,6 +135,24 @@ class IndexJournalTest extends BucketScenario {
         }
     }
 
+    @Test
+    void anAclChangeIsNotAcknowledgedUntilTheJournalHasItHoweverOftenItIsSent() {
+        put("key", "x-amz-acl", "public-read");
+        setDataQuota("1K");
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThat(s3.send("PUT", "/bkt/key?acl", Bytes.EMPTY, "x-amz-acl", "private")
+                            .status())
+                    .isGreaterThan(400);
+        }
+
+        setDataQuota("0");
+        s3.send("PUT", "/bkt/key?acl", Bytes.EMPTY, "x-amz-acl", "private").expect(200, "the change");
+        loseIndexAndBacklog();
+        s3.check("fix");
+
+        assertThat(get(s3.client.getAnonymously("/bkt/key")).status()).isEqualTo(403);
+    }
+
     /** The cluster has one OSD, so the PGs of the data pool are inactive while they need two. */
     private void pauseDataPool(boolean isPaused) {
         command("osd pool set", "pool", GatewayPools.DATA, "var", "size", "val", "2");

@@ -9,6 +9,7 @@ import io.spirula.common.stream.AsyncLoop;
 import io.spirula.it.support.Tier;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.WriteOperation;
+import io.spirula.rgw.packer.PackMaintenance;
 import io.spirula.rgw.repair.BucketIndexRepair;
 import io.spirula.rgw.repair.DamagedIndexMonitor;
 import io.spirula.rgw.repair.RepairProgress;
@@ -166,6 +167,22 @@ class LostIndexEntriesTest extends BucketScenario {
                 .doesNotContain("kept");
         s3.send("DELETE", "/bkt/deleted").expect(204, "a deletion");
         s3.send("GET", "/bkt/kept").expect(200, "a download");
+    }
+
+    @Test
+    void theMarksOfAnOlderCopyOfAShardDoNotUndoAnAclChangeInTheJournal() {
+        put("key", "x-amz-acl", "public-read");
+        Runnable revert = olderCopyOfShard();
+        awaitJournal();
+        s3.send("PUT", "/bkt/key?acl", Bytes.EMPTY, "x-amz-acl", "private").expect(200, "the change");
+        revert.run();
+        simulation.runFor(Duration.ofMinutes(1));
+        get(new PackMaintenance(s3.layer.buckets(), s3.layer.storage(), s3.layer.ids()).sweepMarks());
+
+        assertThat(s3.check("fix")).contains("change_interrupted");
+
+        assertThat(get(s3.client.getAnonymously("/bkt/key")).status()).isEqualTo(403);
+        assertAllReadable(s3);
     }
 
     @Test

@@ -311,13 +311,18 @@ class PackTest {
                 new PackSettings(SETTINGS.packBytes(), delay, backlogBytes, SETTINGS.eraseWithin(), SETTINGS.lease());
         Packer packer = Packer.start(s3.layer.storage(), s3.layer.ids(), s3.layer.background(), s3.host, settings);
 
-        IntStream.range(0, 100).forEach(i -> put("key" + i % keys));
+        for (int i = 0; i < 100; i++) {
+            put("key" + i);
+            if (i >= keys) {
+                delete("key" + (i - keys));
+            }
+        }
         simulation.runFor(Duration.ofSeconds(2));
         assertThat(packer.backlogVersions() < 100).isEqualTo(isPackedAtOnce);
 
         simulation.runFor(delay);
         assertThat(packer.backlogVersions()).isZero();
-        assertThat(find("key0").content().slot()).isNotNull();
+        assertThat(find("key99").content().slot()).isNotNull();
     }
 
     @Test

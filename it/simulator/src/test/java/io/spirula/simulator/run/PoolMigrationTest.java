@@ -6,13 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.json.JsonFormatter;
-import io.spirula.common.message.op.OsdOp;
-import io.spirula.common.message.op.OsdOpCode;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.it.support.Tier;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.ObjectCursor;
 import io.spirula.librados.Rados;
-import io.spirula.librados.WriteOperation;
 import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.BucketCheck;
 import io.spirula.rgw.admin.GatewayMetadataBackup;
@@ -29,6 +27,7 @@ import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketObjects;
 import io.spirula.rgw.storage.GarbageEntry;
 import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.NewObjectMetadata;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.copy.CopyPools;
 import io.spirula.rgw.store.rados.GatewayPools;
@@ -434,34 +433,21 @@ class PoolMigrationTest {
     }
 
     @Test
-    void aCanceledUploadLosesItsRecordBeforeItsData() {
-        put("/key");
-        Bytes piece = Bytes.of(dataIn(OLD).getFirst());
-        // The copy has the record of an upload that is about to commit.
-        WriteOperation copy = new WriteOperation().writeFull(data(100));
-        get(pool(OLD).xattrs(piece)).forEach((name, value) -> copy.setXattr(name.utf8(), value));
-        get(pool(OLD).operate(Bytes.of("upload.0"), copy));
-        send("DELETE", "/key", Bytes.EMPTY);
-        var entry = new GarbageEntry(
-                host.now().plus(Duration.ofDays(1)),
-                List.of(new BlobRef("STANDARD", "upload", 200, 100)),
-                GarbageEntry.REPAIR);
-        get(gateway.storage()
-                .index(bucket)
-                .commit(new RowCompareAndSet(Bytes.of("key"))
-                        .put(GarbageEntry.cell("upload"), GarbageEntry.CODEC.toBytes(entry))));
-        CompletableFuture<Boolean> removal = new CompletableFuture<>();
-        cluster.network().observe((_, message) -> {
-            if (message instanceof OsdOp op
-                    && op.object().name().startsWith(Bytes.of("upload."))
-                    && op.ops().getFirst().op() == OsdOpCode.DELETE) {
-                removal.complete(true);
-                return false;
-            }
-            return true;
-        });
+    void aCanceledUploadIsNeitherCommittedNorRestored() {
+        CompletableFuture<Void> delay = new CompletableFuture<>();
+        var draft = new NewObjectMetadata("anna", "STANDARD", 17 << 10, Bytes.EMPTY, Map.of(), Map::of);
+        var upload = gateway.storage()
+                .objects(bucket)
+                .requiring(() -> delay)
+                .put(Bytes.of("key"), draft, ByteSource.of(data(17 << 10)), _ -> {});
+        simulation.runFor(Duration.ofSeconds(1));
+        assertThat(dataIn(OLD)).hasSize(1);
 
-        get(CompletableFuture.anyOf(migrate(NEW), removal));
-        assertThat(get(pool(OLD).xattrs(Bytes.of("upload.0")))).doesNotContainKey(Bytes.of("rgw.revision"));
+        get(migrate(NEW));
+        host.execute(() -> delay.complete(null));
+
+        assertThatThrownBy(() -> get(upload)).hasMessageContaining("removed as garbage");
+        assertThat(names(OLD)).isEmpty();
+        assertThat(loseAndRebuildIndex()).contains("\"restored_versions\":0").doesNotContain("doubtful");
     }
 }
