@@ -125,8 +125,9 @@ class ServiceDaemonRegistryTest {
         assertThat(checks).singleElement().asString().contains("RGW_TOPIC_BLOCKED", "10.1.2.3");
     }
 
-    @Test
-    void anOverdueBacklogOfSmallObjectsBecomesAHealthCheck() {
+    @ParameterizedTest
+    @CsvSource({"pack_backlogs, RGW_PACK_BACKLOG", "journal_backlogs, RGW_JOURNAL_BACKLOG"})
+    void anOverdueBacklogBecomesAHealthCheck(String key, String check) {
         var gateway = new ServiceDaemonRegistry.DaemonName(ServiceDaemonRegistry.GATEWAYS, "g");
         daemons.register(
                 gateway,
@@ -134,11 +135,11 @@ class ServiceDaemonRegistryTest {
                 1,
                 EntityAddr.NONE,
                 Map.of(),
-                Map.of("pack_backlogs", "7 wait for the pool cold"));
+                Map.of(key, "7 wait for the pool cold"));
         List<HealthCheck> checks = new ArrayList<>();
 
         new GatewayHealthModule(daemons).check(checks::add);
 
-        assertThat(checks).singleElement().asString().contains("RGW_PACK_BACKLOG", "pool cold");
+        assertThat(checks).singleElement().asString().contains(check, "pool cold");
     }
 }

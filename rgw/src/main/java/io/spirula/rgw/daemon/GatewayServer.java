@@ -267,6 +267,13 @@ public final class GatewayServer implements AutoCloseable {
         return packer;
     }
 
+    /** Returns a line for each bucket whose changes have waited too long for its journal. */
+    List<String> overdueJournals() {
+        return objects().storage().backlog().stream()
+                .flatMap(backlog -> backlog.overdue().stream())
+                .toList();
+    }
+
     /** Returns the limits. A gateway with a part of the heap also leaves the other daemons their file descriptors. */
     static HttpServer.Limits limits(long heapBytes) {
         long descriptors = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix

@@ -63,22 +63,21 @@ record SyncStatusReporter(
         reactor.execute(this::report);
     }
 
+    private String attributed(List<String> lines) {
+        return lines.stream()
+                .map(line -> "gateway " + metadata.get("id") + " on " + metadata.get("hostname") + ": " + line)
+                .collect(Collectors.joining("\n"));
+    }
+
     /** Sends a report without waiting for the store, whose failures it has to tell. */
     private void report() {
         String damaged = indexes.damaged().stream().map(BucketAdmin::name).collect(Collectors.joining("\n"));
         String failing = String.join("\n", gateway.lastingFailures());
-        String backlogs = gateway.packer().overdueBacklogs(GatewayPools.DATA).stream()
-                .map(line -> "gateway " + metadata.get("id") + " on " + metadata.get("hostname") + ": " + line)
-                .collect(Collectors.joining("\n"));
+        String backlogs = attributed(gateway.packer().overdueBacklogs(GatewayPools.DATA));
         reactor.schedule(INTERVAL, this::report);
         Map<String, String> status =
                 new TreeMap<>(Map.of("damaged_indexes", damaged, "failing_tasks", failing, "pack_backlogs", backlogs));
-        status.put(
-                GatewayStatusKeys.JOURNAL_BACKLOGS,
-                gateway.objects().storage().backlog().stream()
-                        .flatMap(backlog -> backlog.overdue().stream())
-                        .map(line -> "gateway " + metadata.get("id") + " on " + metadata.get("hostname") + ": " + line)
-                        .collect(Collectors.joining("\n")));
+        status.put(GatewayStatusKeys.JOURNAL_BACKLOGS, attributed(gateway.overdueJournals()));
         status.putAll(replication.report());
         status.put("encryption", String.join("\n", gateway.encryptionSummary()));
         status.putAll(unsafeBuckets.report());

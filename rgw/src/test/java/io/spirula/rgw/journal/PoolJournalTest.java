@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class PoolJournalTest {
     private static final int KEYS = 300;
 
-    private final Random random = new Random();
+    private final Random random = new Random(0);
     private final VirtualReactor reactor = new VirtualReactor();
     private final BlobStore pool = new MemoryStore().blobs("pool");
     private final Set<String> pieces = new HashSet<>();
