@@ -3,6 +3,7 @@ package io.spirula.simulator.run;
 import io.spirula.simulator.SeedRunner;
 import io.spirula.simulator.SimulateMonitors;
 import io.spirula.simulator.SimulateStriper;
+import io.spirula.simulator.buckets.BucketStorageRun;
 import io.spirula.simulator.fs.FileSystemRun;
 import io.spirula.simulator.fs.LargeDirectoriesRun;
 import io.spirula.simulator.fs.SubvolumeRun;
@@ -19,10 +20,11 @@ import java.util.concurrent.atomic.AtomicLong;
  * the options of {@link RunSettings} run K seeds from N on, J at a time. It ends with exit code 1 at the first failure
  * (or continues), and prints the command that repeats it; with {@code --shrink}, that of the smallest failing run that
  * was found. With {@code fs} as the first word, it simulates a {@linkplain FileSystemRun file system} instead, with
- * {@code directories}, {@linkplain LargeDirectoriesRun large directories}, with {@code images} and {@code subvolumes},
- * the manager's work on {@linkplain ImageTaskRun rbd images} and {@linkplain SubvolumeRun subvolumes}, with
- * {@code replication}, the {@linkplain BucketReplicationRun replication of a bucket}, and with {@code large}, a
- * {@linkplain LargeClusterRun cluster of several racks}.
+ * {@code buckets}, the {@linkplain BucketStorageRun storage layers of gateways}, with {@code directories},
+ * {@linkplain LargeDirectoriesRun large directories}, with {@code images} and {@code subvolumes}, the manager's work on
+ * {@linkplain ImageTaskRun rbd images} and {@linkplain SubvolumeRun subvolumes}, with {@code replication}, the
+ * {@linkplain BucketReplicationRun replication of a bucket}, and with {@code large}, a {@linkplain LargeClusterRun
+ * cluster of several racks}.
  */
 public final class Simulate {
     private Simulate() {}
@@ -31,6 +33,7 @@ public final class Simulate {
         List<String> words = List.of(args);
         System.exit(
                 switch (words.isEmpty() ? "" : words.getFirst()) {
+                    case "buckets" -> BucketStorageRun.run(words.subList(1, words.size()));
                     case "directories" -> LargeDirectoriesRun.run(words.subList(1, words.size()));
                     case "fs" -> FileSystemRun.run(words.subList(1, words.size()));
                     case "images" -> ImageTaskRun.run(words.subList(1, words.size()));
