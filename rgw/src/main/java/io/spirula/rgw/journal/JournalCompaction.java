@@ -158,6 +158,10 @@ public record JournalCompaction(PoolJournal journal) {
         private List<Segment> inputs = List.of();
         private long lastInput;
         private Instant renewed = Instant.EPOCH;
+
+        /** Whether a piece may still arrive, so that the run must stay listed until its lease ends. */
+        private boolean isInDoubt;
+
         private int blockBytes;
         private long pieces;
         private long entries;
@@ -185,7 +189,8 @@ public record JournalCompaction(PoolJournal journal) {
                     .thenCompose(x -> flush(compresses))
                     .thenCompose(x -> journal.update(head -> link(head, status)))
                     .thenApply(Optional::isPresent)
-                    .exceptionallyCompose(error -> cancel(id, pieces).thenCompose(x -> explain(error)))
+                    .exceptionallyCompose(error ->
+                            isInDoubt ? failedFuture(error) : cancel(id, pieces).thenCompose(x -> explain(error)))
                     .thenCompose(isLinked -> isLinked
                             ? removeLooseRuns(false).thenApply(x -> true)
                             : cancel(id, pieces).thenApply(x -> false));
@@ -232,7 +237,9 @@ public record JournalCompaction(PoolJournal journal) {
             Bytes data = JournalEntry.toBlock(block, compresses);
             block.clear();
             blockBytes = 0;
-            return journal.writePiece(id, pieces++, data);
+            return journal.writePiece(id, pieces++, data)
+                    .whenComplete((x, error) ->
+                            isInDoubt = error != null && !(Futures.cause(error) instanceof StoreException.Full));
         }
 
         private CompletableFuture<Void> renew() {

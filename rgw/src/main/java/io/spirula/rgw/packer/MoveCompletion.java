@@ -20,6 +20,7 @@ import io.spirula.rgw.storage.VersionState;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.rados.GatewayPools;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -50,6 +51,7 @@ final class MoveCompletion {
     private final BlobAddress pack;
     private final List<PackEntry> entries;
     private final CommitSteps steps;
+    private final Instant start;
     private final BitSet dead = new BitSet();
 
     /** The slots that must stay although the index does not refer to them, because a repair may need them. */
@@ -62,6 +64,7 @@ final class MoveCompletion {
         this.bucket = bucket;
         this.pack = pack;
         this.entries = entries;
+        start = bucket.now();
         steps = bucket.storage().stepsOfPacking();
     }
 
@@ -111,7 +114,8 @@ final class MoveCompletion {
                 .thenCompose(unused -> bucket.storage()
                         .journalNow(
                                 bucket.bucketId(),
-                                indexed.stream().map(VersionState::name).toList()))
+                                indexed.stream().map(VersionState::name).toList(),
+                                start))
                 .thenCompose(unused -> AsyncLoop.each(
                         vacated.entrySet(), PARALLEL_MARKS, origin -> vacate(origin.getKey(), origin.getValue())))
                 .thenCompose(unused -> bucket.packs().markComplete(pack, dead))

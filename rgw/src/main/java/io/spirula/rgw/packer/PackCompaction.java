@@ -18,6 +18,7 @@ import io.spirula.rgw.storage.VersionState;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.StoreException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
@@ -101,6 +102,7 @@ final class PackCompaction {
      * Finds the slots that a garbage entry lists, or whose deletion release 0.2 has begun, and journals their versions.
      */
     private CompletableFuture<Void> findReleased(List<PackEntry> left) {
+        Instant start = bucket.now();
         Map<Bytes, Set<CellAddress>> rows = new LinkedHashMap<>();
         left.forEach(entry -> rows.computeIfAbsent(entry.key(), key -> new LinkedHashSet<>())
                 .addAll(List.of(
@@ -119,7 +121,8 @@ final class PackCompaction {
             return bucket.storage()
                     .journalNow(
                             bucket.bucketId(),
-                            free.stream().map(VersionName::of).toList())
+                            free.stream().map(VersionName::of).toList(),
+                            start)
                     .thenRun(() -> free.forEach(entry -> released.set(entry.number())))
                     .exceptionallyCompose(FutureFailures.ignoring(StoreException.Full.class));
         });

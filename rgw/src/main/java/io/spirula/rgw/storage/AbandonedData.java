@@ -255,6 +255,7 @@ public final class AbandonedData {
 
     private CompletableFuture<Boolean> settleKey(
             BlobAddress anchor, List<SharedReference> references, boolean cancels) {
+        Instant start = ids.steadyNow();
         String bucketId = references.getFirst().bucketId();
         Bytes key = references.getFirst().key();
         Set<String> names = references.stream().map(SharedReference::name).collect(Collectors.toSet());
@@ -273,7 +274,7 @@ public final class AbandonedData {
                             .distinct()
                             .map(holder -> new VersionName(key, holder))
                             .toList();
-                    return storage.journalNow(bucketId, versions)
+                    return storage.journalNow(bucketId, versions, start)
                             .thenApply(x -> !holders.containsValue(GarbageEntry.PARTS));
                 });
     }

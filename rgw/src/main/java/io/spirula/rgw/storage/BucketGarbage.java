@@ -70,6 +70,7 @@ final class BucketGarbage {
     private final IntactShardScan scan;
     private final Table table;
     private final Instant due;
+    private final Instant start;
     private long removed;
     private long waiting;
 
@@ -87,6 +88,7 @@ final class BucketGarbage {
         this.bucketId = bucketId;
         this.scan = scan;
         this.due = due;
+        start = clock.steadyNow();
         data = new SharedData(storage.store(), abandoned);
         table = scan.table();
     }
@@ -218,7 +220,7 @@ final class BucketGarbage {
                 .flatMap(listed -> listed.version().stream())
                 .distinct()
                 .toList();
-        return storage.journalNow(bucketId, versions)
+        return storage.journalNow(bucketId, versions, start)
                 .thenApply(x -> entries)
                 .exceptionallyCompose(FutureFailures.on(
                         StoreException.Full.class,

@@ -12,6 +12,7 @@ import io.spirula.common.stream.FutureFailures;
 import io.spirula.common.stream.ReactorLink;
 import io.spirula.rgw.journal.DamagedJournalException;
 import io.spirula.rgw.journal.JournalEntry;
+import io.spirula.rgw.journal.PoolJournal;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Duration;
@@ -47,6 +48,9 @@ public final class JournalBacklog {
 
     /** The age of a change from which it is reported, and at which a request stops waiting for it. */
     private static final Duration OVERDUE = Duration.ofSeconds(30);
+
+    /** The least time from the loss of a shard to its rebuild, which an operator starts. */
+    private static final Duration SHORTEST_REBUILD = Duration.ofSeconds(1);
 
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(10);
     private static final Duration TICK = Duration.ofMillis(100);
@@ -132,6 +136,27 @@ public final class JournalBacklog {
                     return CompletableFuture.allOf(
                             all.stream().map(Waiting::done).toArray(CompletableFuture[]::new));
                 });
+    }
+
+    /**
+     * Flushes for a caller that relies on what it has found in the index, or committed there, since a time. Fails if a
+     * rebuild may have undone that.
+     */
+    CompletableFuture<Void> flush(String bucketId, List<BucketJournal.Update> updates, Instant since) {
+        return flush(bucketId, updates)
+                .thenCompose(x -> updates.isEmpty()
+                                || since.plus(SHORTEST_REBUILD).isAfter(clock.steadyNow())
+                        ? CompletableFuture.allOf()
+                        : journals.apply(bucketId)
+                                .current()
+                                .thenCompose(PoolJournal::find)
+                                .thenAccept(found -> {
+                                    if (found.filter(head ->
+                                                    head.status().rebuilt().isAfter(since))
+                                            .isPresent()) {
+                                        throw new StoreException("the index of the bucket was rebuilt meanwhile");
+                                    }
+                                }));
     }
 
     /** Waits while a bucket has too many waiting changes for another upload. Returns false after some seconds. */

@@ -2,6 +2,7 @@ package io.spirula.rgw.storage;
 
 import io.spirula.rgw.journal.JournalEntry;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ record JournalStep(String bucketId, IdGenerator ids, Duration garbageDelay, Jour
         VersionName name =
                 new VersionName(change.key().compact(), change.version().name());
         name.mark(change.row(), ids);
+        Instant start = ids.steadyNow();
         return () -> {
             ObjectVersion before = change.before();
             ObjectVersion after = change.after();
@@ -29,7 +31,7 @@ record JournalStep(String bucketId, IdGenerator ids, Duration garbageDelay, Jour
             }
             BucketJournal.Update update = new BucketJournal.Update(name, garbageOf(change));
             if (change.protects()) {
-                return backlog.flush(bucketId, List.of(update));
+                return backlog.flush(bucketId, List.of(update), start);
             }
             if (!awaitsPack || update.garbage() != null) {
                 backlog.add(bucketId, update);

@@ -16,6 +16,7 @@ import io.spirula.rgw.store.ThrottledTable;
 import io.spirula.rgw.stream.UserThrottle;
 import io.spirula.rgw.stream.WorkerPool;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -180,11 +181,17 @@ public final class ObjectStorage {
 
     /** Makes sure that a bucket's journal has the present states of some versions. */
     public CompletableFuture<Void> journalNow(String bucketId, List<VersionName> versions) {
+        return journalNow(bucketId, versions, ids.steadyNow());
+    }
+
+    /** Also fails if the index was rebuilt since a time, which may have undone what the caller has seen there. */
+    public CompletableFuture<Void> journalNow(String bucketId, List<VersionName> versions, Instant since) {
         return backlog.map(journal -> journal.flush(
                         bucketId,
                         versions.stream()
                                 .map(name -> new BucketJournal.Update(name, null))
-                                .toList()))
+                                .toList(),
+                        since))
                 .orElseGet(CompletableFuture::allOf);
     }
 
