@@ -130,6 +130,7 @@ public final class BucketStorageRun {
             int leftAtBackup = random.nextInt(requestsLeft);
             simulation.runUntil(() -> requestsLeft <= leftAtBackup, PATIENCE);
             if (losesShards && random.nextBoolean()) {
+                maintainAll();
                 damageAndRepair(buckets.get(random.nextInt(buckets.size())));
             }
             backup.clear();
@@ -184,6 +185,14 @@ public final class BucketStorageRun {
         }
     }
 
+    /** Lets each gateway start some periodic work, which may be in progress at the next step. */
+    private void maintainAll() {
+        List.copyOf(gateways).stream()
+                .filter(gateway -> !gateway.host.isStalled())
+                .forEach(work::maintain);
+        simulation.runFor(site.upTo(Duration.ofSeconds(2)));
+    }
+
     private void damageAndRepair(Bucket bucket) {
         List<Bytes> shards = pools.shardsOf(bucket.table());
         Bytes chosen = shards.get(random.nextInt(shards.size()));
@@ -200,7 +209,8 @@ public final class BucketStorageRun {
             site.count("old shards");
             pools.put(chosen, old.omap());
             histories.forEach(KeyHistory::damage);
-            simulation.runFor(site.upTo(Duration.ofSeconds(20)));
+            maintainAll();
+            simulation.runFor(site.upTo(Duration.ofSeconds(20)).plusSeconds(1));
             repair(bucket, BucketIndexRepair::compareWithData);
             histories.forEach(this::checkComparison);
         } else {
@@ -208,7 +218,7 @@ public final class BucketStorageRun {
             shards.stream()
                     .filter(name -> name.equals(chosen) || random.nextInt(3) == 0)
                     .forEach(pools.shards::remove);
-            simulation.runFor(site.upTo(Duration.ofSeconds(20)));
+            simulation.runFor(site.upTo(Duration.ofSeconds(20)).plusSeconds(1));
             List<StoreRepair.DamagedRange> ranges =
                     await("the search for damage", checker.repair(bucket).findDamage());
             List<KeyHistory> lost = histories.stream()

@@ -8,6 +8,7 @@ import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.ByteAccumulator;
 import io.spirula.common.stream.ByteSource;
 import io.spirula.common.stream.FutureFailures;
+import io.spirula.rgw.backtrace.BlobOwner;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.VersionReplacedException;
@@ -20,6 +21,7 @@ import io.spirula.rgw.storage.NewObjectMetadata;
 import io.spirula.rgw.storage.ObjectAttributeNames;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.RecordedVersion;
+import io.spirula.rgw.storage.SharedData;
 import io.spirula.rgw.storage.UploadedPart;
 import io.spirula.rgw.storage.Versioning;
 import io.spirula.rgw.store.StoreException;
@@ -150,7 +152,8 @@ final class BucketWorkload {
         run(
                 switch (random.nextInt(8)) {
                     case 0, 1 -> collector.collectKnown();
-                    case 2, 3 -> collector.collect(false);
+                    case 2 -> collector.collect(false);
+                    case 3 -> collector.collect(true);
                     case 4, 5 -> process.packs().run();
                     case 6 ->
                         process.packs().runAllNow().thenRun(() -> {
@@ -477,6 +480,8 @@ final class BucketWorkload {
             contents.put(added.writer(), data);
             Operation copy = insertion("copy " + source.version().owner() + " to", added, false);
             copy.recorded = added;
+            copy.isRecordedElsewhere = SharedData.anchorsOf(source.blobs()).stream()
+                    .noneMatch(anchor -> anchor.id().startsWith(BlobOwner.idPrefix(history.bucket.id())));
             return send(
                     copy,
                     !added.lock().isEmpty(),

@@ -64,6 +64,11 @@ record FinalCheck(GatewayProcess.Site site, BucketWorkload work, GatewayProcess 
                     .forEach(left -> await(uploads.abort(left.key(), left.upload())));
         }
         collect();
+        if (site.counts().containsKey("old shards")) {
+            // The first comparison has left the data of uploads alone that might have been running.
+            buckets.forEach(bucket -> await(checker.repair(bucket).compareWithData()));
+            collect();
+        }
         Set<String> needed = new TreeSet<>();
         buckets.forEach(bucket -> check(bucket, needed));
         requireOnly(
@@ -104,12 +109,17 @@ record FinalCheck(GatewayProcess.Site site, BucketWorkload work, GatewayProcess 
         }
     }
 
+    /** The records of shared data may be lost with a shard, which is a known limit. */
     private void requireOnly(String what, Predicate<String> isNeeded) {
         expect(
                 what,
                 List.of(),
                 site.pools().pieces.entrySet().stream()
                         .filter(piece -> !isNeeded.test(piece.getKey()))
+                        .filter(piece -> work.epoch == 0
+                                || !site.pools()
+                                        .sharingKeys
+                                        .contains(piece.getValue().owner()))
                         .map(piece -> piece.getKey() + " "
                                 + piece.getValue().attributes().keySet())
                         .toList());

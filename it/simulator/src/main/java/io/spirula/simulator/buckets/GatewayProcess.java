@@ -39,7 +39,7 @@ final class GatewayProcess implements GatewayStore, MemoryPools.Link {
     static final Duration LATEST = Duration.ofSeconds(5);
 
     /** A stall that outlasts the time for which an upload can commit. A fence outlasts it, too. */
-    static final Duration LONGEST_STALL = Duration.ofHours(27);
+    static final Duration LONGEST_STALL = Duration.ofHours(47);
 
     /**
      * What all processes of a run share.
@@ -90,7 +90,7 @@ final class GatewayProcess implements GatewayStore, MemoryPools.Link {
         host = new SimHost(site.poolHost.simulation(), name);
         var shards = new MemoryPools.Shards(site.pools, this);
         tables = new ShardedTables(host, random, site.store, _ -> shards);
-        blobs = new MemoryPools.Blobs(site.pools.pieces, this);
+        blobs = new MemoryPools.Blobs(site.pools.pieces, site.pools.sharingKeys, this);
         repair = Optional.of(tables.repair(_ -> blobs, Set::of));
     }
 

@@ -83,6 +83,9 @@ final class KeyHistory {
         /** Whether the journal is known to have this change or a later one. */
         boolean isJournaled;
 
+        /** Whether the record is with the data of another bucket, which a rebuild does not search. */
+        boolean isRecordedElsewhere;
+
         boolean hasChanged;
         boolean isContended;
 
@@ -273,6 +276,7 @@ final class KeyHistory {
         return change.isJournaled
                 || change.hasChanged
                         && change.recorded != null
+                        && !change.isRecordedElsewhere
                         && !(mayBeDoubted && doubtful.contains(change.recorded.writer));
     }
 

@@ -2,6 +2,9 @@ package io.spirula.simulator.buckets;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
+import io.spirula.rgw.backtrace.Backtrace;
+import io.spirula.rgw.backtrace.BlobOwner;
+import io.spirula.rgw.storage.SharedData;
 import io.spirula.rgw.store.AttributeChange;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreRepair;
@@ -14,10 +17,12 @@ import io.spirula.rgw.store.rados.omap.ShardWrite;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -48,12 +53,21 @@ final class MemoryPools {
         }
     }
 
-    record Piece(Bytes data, Map<String, Bytes> attributes) {}
+    record Piece(Bytes data, Map<String, Bytes> attributes) {
+        /** Returns the id of the bucket and the key for which the piece was written, or an empty list. */
+        List<Object> owner() {
+            BlobOwner owner = new Backtrace(attributes).owner();
+            return owner == null ? List.of() : List.of(owner.bucketId(), owner.key());
+        }
+    }
 
     final NavigableMap<Bytes, Shard> shards = new TreeMap<>();
 
     /** The pieces by their {@linkplain #pieceName names}. */
     final NavigableMap<String, Piece> pieces = new TreeMap<>();
+
+    /** The {@linkplain Piece#owner owners} whose data has ever been shared. */
+    final Set<List<Object>> sharingKeys = new HashSet<>();
 
     private long writes;
 
@@ -171,11 +185,14 @@ final class MemoryPools {
     }
 
     /** One gateway's access to the blobs. */
-    record Blobs(NavigableMap<String, Piece> pieces, Link link) implements BlobPool {
+    record Blobs(NavigableMap<String, Piece> pieces, Set<List<Object>> sharingKeys, Link link) implements BlobPool {
         /** Writes or removes a piece, and returns true. */
         private boolean set(String id, long index, @Nullable Piece piece) {
             LOG.debug("{} sets {} to {}", link, pieceName(id, index), piece == null ? null : piece.attributes.keySet());
             pieces.compute(pieceName(id, index), (_, _) -> piece);
+            if (piece != null && piece.attributes.containsKey(SharedData.SHARED)) {
+                sharingKeys.add(piece.owner());
+            }
             return true;
         }
 
