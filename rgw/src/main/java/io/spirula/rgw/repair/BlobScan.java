@@ -153,10 +153,14 @@ final class BlobScan {
      * Continues an earlier scan only if it has covered the same losses, because clients have changed all other keys.
      */
     private CompletableFuture<Position> start() {
-        return driver.isDamaged(bucket.rebuildTable(), false)
-                .thenCompose(unusable -> unusable
-                        ? CompletableFuture.completedFuture(Map.<CellAddress, Bytes>of())
-                        : scratch.read(Bytes.EMPTY, List.of(POSITION)))
+        // The removal of the table may have been interrupted.
+        return scratch.read(Bytes.EMPTY, List.of(POSITION))
+                .exceptionallyCompose(FutureFailures.orElse(StoreException.TableOrBlobNotFound.class, Map.of()))
+                .exceptionallyCompose(FutureFailures.orElse(StoreException.Damaged.class, Map.of()))
+                .thenCompose(cells -> cells.isEmpty()
+                        ? completedFuture(cells)
+                        : driver.isDamaged(bucket.rebuildTable(), false)
+                                .thenApply(unusable -> unusable ? Map.<CellAddress, Bytes>of() : cells))
                 .thenCompose(cells -> {
                     Bytes stored = cells.get(POSITION);
                     Position earlier = stored == null ? null : Position.CODEC.fromBytes(stored);
