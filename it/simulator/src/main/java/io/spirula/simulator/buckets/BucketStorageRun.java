@@ -10,7 +10,9 @@ import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.User;
 import io.spirula.rgw.storage.Versioning;
 import io.spirula.rgw.store.StoreRepair;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.rados.RadosStoreSettings;
+import io.spirula.rgw.store.rados.omap.OmapKeys;
 import io.spirula.simulator.SeedRunner;
 import io.spirula.simulator.SimHost;
 import io.spirula.simulator.Simulation;
@@ -207,12 +209,22 @@ public final class BucketStorageRun {
                 && old.state()
                         .equals(Objects.requireNonNull(pools.shards.get(chosen)).state())) {
             site.count("old shards");
+            Set<Bytes> marked = old
+                    .omap()
+                    .subMap(
+                            OmapKeys.before(TableSection.MARK.code(), Bytes.EMPTY, Bytes.EMPTY),
+                            OmapKeys.endOf(TableSection.MARK))
+                    .keySet()
+                    .stream()
+                    .map(OmapKeys::row)
+                    .collect(Collectors.toSet());
             pools.put(chosen, old.omap());
             histories.forEach(KeyHistory::damage);
             maintainAll();
-            simulation.runFor(site.upTo(Duration.ofSeconds(20)).plusSeconds(1));
+            // The comparison leaves the uploads of the last minute alone.
+            simulation.runFor(site.upTo(Duration.ofSeconds(20)).plusMinutes(1));
             repair(bucket, BucketIndexRepair::compareWithData);
-            histories.forEach(this::checkComparison);
+            histories.forEach(history -> checkComparison(history, marked.contains(history.key)));
         } else {
             site.count("lost shards");
             shards.stream()
@@ -294,13 +306,14 @@ public final class BucketStorageRun {
      * An older shard may differ in any way, but the comparison must report each key whose versions are not the right
      * ones.
      */
-    private void checkComparison(KeyHistory history) {
+    private void checkComparison(KeyHistory history, boolean hadJustChanged) {
         List<DoubtfulObject> doubts = doubts(history);
         List<Version> found = versions(history).stream().map(Version::of).toList();
         var restorable = history.restorable(Set.of());
         restorable.forEach((name, states) -> {
             Optional<String> writer = KeyHistory.find(found, name).map(Version::writer);
             if (doubts.isEmpty()
+                    && !hadJustChanged
                     && states.stream()
                             .noneMatch(state -> state.map(Version::writer).equals(writer))) {
                 throw history.failure("the comparison does not report " + found + " instead of " + restorable);

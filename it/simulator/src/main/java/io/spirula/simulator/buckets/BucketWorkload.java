@@ -104,7 +104,7 @@ final class BucketWorkload {
         run(process.layer()
                 .storage()
                 .objects(target.bucket)
-                .put(target.key, metadata("slow", budget / 8 * 5, ""), body, _ -> {}));
+                .put(target.key, metadata("slow", 5L * budget / 8, ""), body, _ -> {}));
     }
 
     /** Fails the run if a task fails in a way that no fault explains. */
@@ -207,7 +207,7 @@ final class BucketWorkload {
         return objects.read(history.key, version, null, 0, version.size())
                 .thenCompose(source -> ByteAccumulator.all(source, _ -> {}))
                 .thenApply(data -> {
-                    if (!data.equals(contents.get(version.owner()))) {
+                    if (!Objects.equals(data, contents.get(version.owner()))) {
                         throw history.failure(Version.of(version) + " has other data than its client sent");
                     }
                     return data;
