@@ -194,11 +194,12 @@ record BucketIndex(
             return change(key, insertion(key, condition, draft, yields, ""));
         }
         List<ObjectVersion> sent = new ArrayList<>();
-        KeyUpdateAttempt<ObjectVersion> insertion = insertion(
+        BucketIndex sending = withGuard(() -> guard.get().thenRun(added.data::markSent));
+        KeyUpdateAttempt<ObjectVersion> insertion = sending.insertion(
                 key,
                 condition,
                 (order, change) -> {
-                    added.data.adopt(change);
+                    added.data.expectNoFence(change);
                     sent.add(draft.finish(order, change));
                     return sent.getLast();
                 },
@@ -598,14 +599,11 @@ record BucketIndex(
 
     /** Returns a view whose commits must pass another guard first. */
     BucketIndex guardedBy(Supplier<CompletableFuture<Void>> other) {
-        return new BucketIndex(
-                table,
-                queues,
-                names,
-                garbageDelay,
-                steps,
-                journals,
-                () -> other.get().thenCompose(unused -> guard.get()));
+        return withGuard(() -> other.get().thenCompose(unused -> guard.get()));
+    }
+
+    private BucketIndex withGuard(Supplier<CompletableFuture<Void>> other) {
+        return new BucketIndex(table, queues, names, garbageDelay, steps, journals, other);
     }
 
     /** Commits a change like {@link Table#commit}, unless the guard fails. */

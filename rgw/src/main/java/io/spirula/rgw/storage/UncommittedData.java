@@ -39,10 +39,19 @@ final class UncommittedData {
         return GarbageEntry.cell(hold);
     }
 
-    /** Makes the change that uses the data fail if it was fenced. */
+    /** Prepares the change that uses the data, and is sent next. */
     void adopt(RowCompareAndSet change) {
-        S3Error.SLOW_DOWN.throwIf(!ids.steadyNow().isBefore(deadline), "The upload has taken more than a day.");
+        expectNoFence(change);
+        markSent();
+    }
+
+    void markSent() {
         mayBeSent = true;
+    }
+
+    /** Makes the change that uses the data fail if it was fenced. */
+    void expectNoFence(RowCompareAndSet change) {
+        S3Error.SLOW_DOWN.throwIf(!ids.steadyNow().isBefore(deadline), "The upload has taken more than a day.");
         change.expect(fence(), null);
     }
 
