@@ -45,6 +45,7 @@ import io.spirula.rgw.xml.XmlElement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -425,7 +426,15 @@ public record RequestContext(
      * Updates an ACL or a lock like {@link #update}. Waits for the journal even if it only repeats a failed request.
      */
     public CompletableFuture<ObjectVersion> protect(UnaryOperator<ObjectVersion> edit) {
-        return update(edit)
-                .thenCompose(version -> objects().journalNow(key(), version).thenApply(x -> version));
+        AtomicBoolean repeats = new AtomicBoolean();
+        return update(present -> {
+                    ObjectVersion edited = edit.apply(present);
+                    repeats.set(edited.equals(present));
+                    return edited;
+                })
+                // The commit of a real change has waited already.
+                .thenCompose(version -> repeats.get()
+                        ? objects().journalNow(key(), version).thenApply(x -> version)
+                        : CompletableFuture.completedFuture(version));
     }
 }
