@@ -70,6 +70,9 @@ abstract class BucketScenario {
     Rados operator;
     Gateway s3;
 
+    /** The grace period of garbage in the gateways that start from now on. */
+    Duration garbageDelay = Duration.ofHours(2);
+
     /** A gateway process with a cold cache. */
     final class Gateway {
         final SimHost host = new SimHost(simulation, "rgw." + processes++);
@@ -85,7 +88,7 @@ abstract class BucketScenario {
                     .thenCompose(rados -> RadosStore.open(rados, environment, SMALL_SHARDS))
                     .thenApply(counter::watch)
                     .thenCompose(store -> GatewayStorageLayer.open(
-                            store, host, environment.random(), Duration.ofHours(2), EncryptionSettings.DEFAULT)));
+                            store, host, environment.random(), garbageDelay, EncryptionSettings.DEFAULT)));
             var authenticator =
                     new Authenticator(new CredentialLookup(layer.users(), layer.keyRing(), layer.ids()), host);
             var addressing = new RequestTargetParser(List.of(), List.of());

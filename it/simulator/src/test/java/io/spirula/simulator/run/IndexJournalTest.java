@@ -49,6 +49,8 @@ class IndexJournalTest extends BucketScenario {
 
     @Test
     void itStaysBoundedUnderOverwrites() {
+        garbageDelay = Duration.ofSeconds(1); // The journal lists garbage until it is due.
+        s3 = new Gateway();
         List<Long> sizes = new ArrayList<>();
         for (int round = 0; round < 4; round++) {
             for (int batch = 0; batch < 130; batch++) {
@@ -127,7 +129,8 @@ class IndexJournalTest extends BucketScenario {
             assertThat(backlog().isIdle()).isTrue();
         }
         loseIndex();
-        assertThat(s3.check("fix")).doesNotContain("doubtful");
+        // A version whose data is gone is reported, if the journal lacks its deletion.
+        assertThat(s3.check("fix").contains("change_interrupted")).isEqualTo(losesIndexWhileFull);
         s3.send("GET", "/bkt/deleted").expect(404, "the deleted object");
         assertAllReadable(s3);
         if (!losesIndexWhileFull) {

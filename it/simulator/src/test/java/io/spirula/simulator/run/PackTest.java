@@ -521,7 +521,8 @@ class PackTest {
                 .isEqualTo(pack);
         assertThat(contents(GatewayPools.DATA).size()).isLessThan(22 * SIZE);
         assertExactlyTheStoredObjects();
-        assertThat(loseAndRebuildIndex()).doesNotContain("doubtful");
+        // The journal lacks the deletions, so the versions whose slots are gone are reported.
+        assertThat(loseAndRebuildIndex()).contains("\"num_doubtful_objects\":20");
         assertExactlyTheStoredObjects();
         deleteAllAndAssertEmptyPool();
     }
