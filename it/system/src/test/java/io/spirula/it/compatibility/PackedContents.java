@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.interop.Await;
 import io.spirula.librados.IoCtx;
+import io.spirula.rgw.journal.PoolJournal;
 import io.spirula.rgw.store.rados.GatewayPools;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -40,6 +41,7 @@ record PackedContents(DiskCluster cluster, DiskGateway s3) implements Contents {
     private boolean isInDataPool(String text) {
         IoCtx pool = cluster.rados().ioCtx(GatewayPools.DATA);
         return pool.objects()
+                .filter(object -> !PoolJournal.isPart(object.name().utf8()))
                 .anyMatch(object -> pool.read(object.name(), 0, 1 << 20).utf8().contains(text));
     }
 
