@@ -111,7 +111,7 @@ record ClusterStartup(DaemonOwner program, Config config, GatewayReactors reacto
 
     /** Tells the manager why the gateway does not serve yet. */
     void reportWait(Rados rados, String reason) {
-        var unusedFuture = SyncStatusReporter.reportStartFailure(reactors.main(), rados, description(), reason);
+        SyncStatusReporter.reportNotServing(reactors.main(), rados, description(), reason);
     }
 
     private CrashReporter.MonitorAccess monitorAccess() {

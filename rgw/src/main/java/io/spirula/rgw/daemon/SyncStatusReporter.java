@@ -41,20 +41,26 @@ record SyncStatusReporter(
     private static final int FAILURE_REPORTS = 5;
 
     /**
-     * Tells the manager why the gateway cannot start. The manager does not acknowledge reports, and the client has yet
-     * to find it, so the report is repeated for a second. The future completes after that.
+     * Tells the manager why the gateway does not serve. The manager does not acknowledge reports, and the client has
+     * yet to find it, so the report is repeated for a second.
      */
-    static CompletableFuture<Void> reportStartFailure(
-            Reactor reactor, Rados rados, Map<String, String> metadata, String reason) {
+    static void reportNotServing(Reactor reactor, Rados rados, Map<String, String> metadata, String reason) {
         var state = new MgrOpen.Service(metadata, Map.of(GatewayStatusKeys.START_FAILURE, reason));
-        CompletableFuture<Void> done = new CompletableFuture<>();
         reactor.execute(() -> {
             for (int i = 0; i < FAILURE_REPORTS; i++) {
                 reactor.schedule(
                         FAILURE_INTERVAL.multipliedBy(i), () -> ClusterAccess.reportService(rados, "rgw", state));
             }
-            reactor.schedule(FAILURE_INTERVAL.multipliedBy(FAILURE_REPORTS), () -> done.complete(null));
         });
+    }
+
+    /** Reports like {@link #reportNotServing}. The future completes after the last repetition. */
+    static CompletableFuture<Void> reportStartFailure(
+            Reactor reactor, Rados rados, Map<String, String> metadata, String reason) {
+        reportNotServing(reactor, rados, metadata, reason);
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        reactor.execute(
+                () -> reactor.schedule(FAILURE_INTERVAL.multipliedBy(FAILURE_REPORTS), () -> done.complete(null)));
         return done;
     }
 

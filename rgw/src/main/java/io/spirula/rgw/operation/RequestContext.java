@@ -45,7 +45,6 @@ import io.spirula.rgw.xml.XmlElement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -426,14 +425,19 @@ public record RequestContext(
      * Updates an ACL or a lock like {@link #update}. Waits for the journal even if it only repeats a failed request.
      */
     public CompletableFuture<ObjectVersion> protect(UnaryOperator<ObjectVersion> edit) {
-        AtomicBoolean repeats = new AtomicBoolean();
-        return update(present -> {
-                    ObjectVersion edited = edit.apply(present);
-                    repeats.set(edited.equals(present));
-                    return edited;
-                })
+        var change = new UnaryOperator<ObjectVersion>() {
+            boolean repeats;
+
+            @Override
+            public ObjectVersion apply(ObjectVersion present) {
+                ObjectVersion edited = edit.apply(present);
+                repeats = edited.equals(present);
+                return edited;
+            }
+        };
+        return update(change)
                 // The commit of a real change has waited already.
-                .thenCompose(version -> repeats.get()
+                .thenCompose(version -> change.repeats
                         ? objects().journalNow(key(), version).thenApply(x -> version)
                         : CompletableFuture.completedFuture(version));
     }

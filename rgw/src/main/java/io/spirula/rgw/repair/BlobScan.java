@@ -1,6 +1,5 @@
 package io.spirula.rgw.repair;
 
-import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
@@ -44,7 +43,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -119,18 +117,24 @@ final class BlobScan {
 
     /** Returns the notes of a finished scan as entries that merge with those of a journal. */
     EntryStream notes(StoreRepair.RowRange range) {
-        AtomicReference<Optional<ScanPosition>> next =
-                new AtomicReference<>(Optional.of(new ScanPosition(NOTES, range.from(), Bytes.EMPTY)));
-        return () -> requireNonNull(next.get())
-                .map(from -> from.scan(scratch, PAGE).thenApply(read -> {
-                    Table.Page page = read.takeWhile(note -> !range.endsBefore(note.row()));
-                    next.set(Optional.ofNullable(from.after(page)));
-                    return page.entries().stream()
-                            .map(note -> new JournalEntry(
-                                    note.row(), NOTE + note.column().utf8(), Instant.EPOCH, true, note.value()))
-                            .toList();
-                }))
-                .orElseGet(EntryStream.EMPTY::next);
+        return new EntryStream() {
+            private @Nullable ScanPosition position = new ScanPosition(NOTES, range.from(), Bytes.EMPTY);
+
+            @Override
+            public CompletableFuture<List<JournalEntry>> next() {
+                ScanPosition from = position;
+                return from == null
+                        ? EMPTY.next()
+                        : from.scan(scratch, PAGE).thenApply(read -> {
+                            Table.Page page = read.takeWhile(note -> !range.endsBefore(note.row()));
+                            position = from.after(page);
+                            return page.entries().stream()
+                                    .map(note -> new JournalEntry(
+                                            note.row(), NOTE + note.column().utf8(), Instant.EPOCH, true, note.value()))
+                                    .toList();
+                        });
+            }
+        };
     }
 
     /** Scans to the end. */

@@ -36,7 +36,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -428,25 +427,31 @@ public final class MultipartUploads {
             MultipartUpload upload,
             Function<Map<Integer, UploadedPart>, ObjectToAssemble> assemble,
             Consumer<@Nullable ObjectVersion> condition) {
+        return BucketIndex.repeat(number -> parts(key, upload.id(), 0, MAX_PARTS)
+                .thenCompose(page -> present(key, upload, number)
+                        .thenApply(present -> draft(present, page.parts(), assemble))
+                        .thenCompose(draft ->
+                                objects.counted(0, 0, counted -> index.tryInsert(key, condition, draft, number)))
+                        // Another completion removes the parts and replaces the version, which must not look like a bad
+                        // request.
+                        .exceptionallyCompose(error -> Futures.cause(error) instanceof S3Exception
+                                ? find(key, upload.id()).thenCompose(unused -> CompletableFuture.failedFuture(error))
+                                : CompletableFuture.failedFuture(error))
+                        .thenCompose(
+                                outcome -> outcome instanceof AttemptOutcome.Done<ObjectVersion>(ObjectVersion version)
+                                        ? afterCompletion(key, upload, page.parts(), version)
+                                                .thenApply(x -> outcome)
+                                        : unlessEnded(key, upload, outcome))));
+    }
+
+    private CompletableFuture<Void> afterCompletion(
+            Bytes key, MultipartUpload upload, List<UploadedPart> parts, ObjectVersion version) {
         // The source of shared parts may be deleted next, and their references cannot restore the object.
-        AtomicBoolean sharesData = new AtomicBoolean();
-        CompletableFuture<ObjectVersion> completed = BucketIndex.repeat(number -> parts(key, upload.id(), 0, MAX_PARTS)
-                .thenCombine(present(key, upload, number), (page, present) -> {
-                    sharesData.set(UploadedPart.blobsOf(page.parts()).stream().anyMatch(blob -> blob.share() != null));
-                    return draft(present, page.parts(), assemble);
-                })
-                .thenCompose(draft -> objects.counted(0, 0, counted -> index.tryInsert(key, condition, draft, number)))
-                // Another completion removes the parts and replaces the version, which must not look like a bad
-                // request.
-                .exceptionallyCompose(error -> Futures.cause(error) instanceof S3Exception
-                        ? find(key, upload.id()).thenCompose(unused -> CompletableFuture.failedFuture(error))
-                        : CompletableFuture.failedFuture(error))
-                .thenCompose(outcome -> unlessEnded(key, upload, outcome)));
+        boolean sharesData = UploadedPart.blobsOf(parts).stream().anyMatch(blob -> blob.share() != null);
         // The object exists, so the request succeeds even if late parts are left to the garbage collector.
-        return completed.thenCompose(version -> objects.background()
+        return objects.background()
                 .run("remove the late parts of a completed upload", () -> removeLateParts(key, upload))
-                .thenCompose(x -> sharesData.get() ? objects.journalNow(key, version) : journalIfLarge(key, version))
-                .thenApply(x -> version));
+                .thenCompose(x -> sharesData ? objects.journalNow(key, version) : journalIfLarge(key, version));
     }
 
     /**

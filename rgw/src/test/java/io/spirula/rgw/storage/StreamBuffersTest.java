@@ -216,6 +216,10 @@ class StreamBuffersTest {
         for (int round = 0; round < 2; round++) {
             driver.holdsBlobs = true;
             CompletableFuture<BlobRef> blob = write(store, data, null);
+            assertThat(driver.waiting())
+                    .as("the first piece precedes all others")
+                    .isOne();
+            driver.releaseOne();
             assertThat(driver.waiting()).isEqualTo(window);
             driver.releaseOne();
             assertThat(driver.waiting()).isEqualTo(window);

@@ -110,7 +110,6 @@ class AsyncStyleTest {
                         "AdmissionControl",
                         "DiskIoTimeouts",
                         "BlobReader",
-                        "BlobWriter",
                         // Its timer runs on a thread of the import, and a failed renewal stops the import.
                         "ImportLock",
                         // These keep a failure for the status of the sync, and it is counted from there.
