@@ -314,6 +314,7 @@ public final class BucketStorageRun {
             Optional<String> writer = KeyHistory.find(found, name).map(Version::writer);
             if (doubts.isEmpty()
                     && !hadJustChanged
+                    && !history.isChanging()
                     && states.stream()
                             .noneMatch(state -> state.map(Version::writer).equals(writer))) {
                 throw history.failure("the comparison does not report " + found + " instead of " + restorable);

@@ -134,6 +134,10 @@ final class KeyHistory {
         return inProgress.size();
     }
 
+    boolean isChanging() {
+        return inProgress.stream().anyMatch(changes::contains);
+    }
+
     boolean isDamaged() {
         return isDamaged;
     }
