@@ -132,6 +132,10 @@ public final class BucketStorageRun {
             int leftAtBackup = random.nextInt(requestsLeft);
             simulation.runUntil(() -> requestsLeft <= leftAtBackup, PATIENCE);
             if (losesShards && random.nextBoolean()) {
+                for (int i = random.nextInt(12); i > 0; i--) {
+                    anyGateway().ifPresent(work::act);
+                    simulation.runFor(site.upTo(Duration.ofMillis(200)));
+                }
                 maintainAll();
                 damageAndRepair(buckets.get(random.nextInt(buckets.size())));
             }

@@ -17,6 +17,7 @@ import io.spirula.rgw.store.StoreException;
 import io.spirula.simulator.SimulationFailure;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -87,8 +88,10 @@ record FinalCheck(GatewayProcess.Site site, BucketWorkload work, GatewayProcess 
                 "the shards of deleted buckets",
                 List.of(),
                 site.pools().shards.keySet().stream()
-                        .map(Bytes::utf8)
-                        .filter(name -> name.startsWith("table.bucket."))
+                        .filter(name -> name.utf8().startsWith("table.bucket."))
+                        .map(name -> name.utf8() + " "
+                                + Objects.requireNonNull(site.pools().shards.get(name))
+                                        .state())
                         .toList());
     }
 

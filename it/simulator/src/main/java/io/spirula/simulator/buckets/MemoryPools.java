@@ -227,6 +227,12 @@ final class MemoryPools {
 
         @Override
         public CompletableFuture<Map<String, Bytes>> attributes(String id, long index) {
+            // Reading the unused ids of reservations would take most of a run's events and faults.
+            if (id.startsWith("000000", id.length() - 8)
+                    && !id.startsWith("0", id.length() - 2)
+                    && !pieces.containsKey(pieceName(id, index))) {
+                return CompletableFuture.completedFuture(Map.of());
+            }
             return link.call(() -> Optional.ofNullable(pieces.get(pieceName(id, index)))
                     .map(Piece::attributes)
                     .orElse(Map.of()));
