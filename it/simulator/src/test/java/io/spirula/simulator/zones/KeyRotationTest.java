@@ -235,7 +235,14 @@ class KeyRotationTest {
         }
 
         void completeAndCheck(SimZone zone) {
-            realm.await(rotateAndErase(zone));
+            realm.await(keys(zone).rotate(ALL, true));
+            realm.await(AsyncLoop.pause(zone.site().reactor(), Duration.ofSeconds(15)));
+            // A zone saves the master key in its ring when it learns of its removal, which takes less than the hold.
+            realm.until(
+                    "zone b has lost the master key",
+                    () -> realm.await(b.gateway().keyRing().masterKey()).keys().isEmpty());
+            passHold();
+            realm.await(keys(zone).retire(ALL));
             restart(realm.zones);
             realm.untilCaughtUp();
             assertThat(ring(a).keys())
