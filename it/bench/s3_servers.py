@@ -6,17 +6,20 @@ import json
 import os
 import shutil
 import subprocess
+import time
 
 from harness.checks import Failure, expect, until
+from harness.console import say
 from harness.paths import BIN, CHECKOUT
 from harness.ports import free_port, listens
-from harness.processes import attempt, run, spawn
+from harness.processes import attempt, run, spawn, used_cpu_seconds
 
 from s3_load import BUCKET, USER, S3Client
 
 PACKAGES = ["minio-server=2025.01.20.14.49.07", "seaweedfs=4.18", "garage=2.2.0"]
 PEERS = f"{CHECKOUT}/it/system/target/s3-peers"
 DISKS = [f"data/disk{number}" for number in range(1, 5)]
+REST_SECONDS_MAX = 30
 
 
 def install_peers(prefix=PEERS, program="garage", packages=PACKAGES):
@@ -76,6 +79,15 @@ class S3Server:
                 failures.append(failure)
 
         until(f"{self.title} serves requests", succeeds, 120, 0.3, lambda: failures[-1])
+
+    def await_rest(self):
+        """Waits until the background work, such as compiling or packing, takes less than a fifth of a processor."""
+        for _ in range(REST_SECONDS_MAX * 4):
+            before = used_cpu_seconds(self.process.pid)
+            time.sleep(0.25)
+            if used_cpu_seconds(self.process.pid) - before < 0.05:
+                return
+        say(f"{self.title} is still busy, and slows the next round of its peer")
 
     def make_certificate(self):
         os.mkdir(f"{self.directory}/tls")
