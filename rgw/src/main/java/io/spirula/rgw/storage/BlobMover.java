@@ -115,6 +115,8 @@ public final class BlobMover {
                         Supplier<CompletableFuture<ObjectVersion>> copy = () ->
                                 copy(old, attributes.containsKey(SharedData.SHARED) ? List.of(anchor) : List.of());
                         return shared.isWorthwhile(store.placement().place(storageClass))
+                                .thenCompose(isWorthwhile ->
+                                        isWorthwhile ? exist(moved) : CompletableFuture.completedFuture(false))
                                 .thenCompose(shares -> !shares
                                         ? copy.get()
                                         : shared.commit(
@@ -125,6 +127,16 @@ public final class BlobMover {
                                                 .exceptionallyCompose(
                                                         FutureFailures.on(VersionReplacedException.class, copy)));
                     });
+        }
+
+        /** A restored backup lacks the pieces that only deleted versions held. */
+        private CompletableFuture<Boolean> exist(List<BlobRef> ranges) {
+            return AsyncLoop.all(
+                    ranges,
+                    range -> AsyncLoop.all(
+                            () -> LongStream.range(range.firstPiece(), range.pieces())
+                                    .iterator(),
+                            (Long piece) -> store.driver().blobs(range.place()).exists(range.id(), piece)));
         }
 
         private CompletableFuture<ObjectVersion> copy(RecordedVersion old, List<BlobAddress> sharedAnchors) {

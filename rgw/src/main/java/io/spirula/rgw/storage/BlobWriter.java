@@ -188,17 +188,19 @@ final class BlobWriter {
             piece.add(begun);
         }
         ReceivedBlob blob = new ReceivedBlob(planned, id, memory);
-        return FutureFailures.attempt(() -> stream(planned, memory))
+        return FutureFailures.attempt(() -> stream(planned, blob.uncommitted, memory))
                 .thenCompose(x -> digested)
                 .thenApply(x -> new WriteResult(size, md5.value().hex(), Bytes.EMPTY, blob))
                 .exceptionallyCompose(error -> blob.abandon(error).thenCompose(x -> failedFuture(error)));
     }
 
     /** Reads the stream to its end, and starts the write of each piece but the last. */
-    private CompletableFuture<Void> stream(BlobRef planned, StreamBuffers.Reservation memory) {
+    private CompletableFuture<Void> stream(
+            BlobRef planned, UncommittedData uncommitted, StreamBuffers.Reservation memory) {
         int pieceBytes = planned.pieceBytes();
         return AsyncLoop.whileTrue(() -> fill(pieceBytes, true).thenCompose(y -> {
             S3Error.ENTITY_TOO_LARGE.throwIf(size > MAX_BYTES);
+            uncommitted.checkDeadline();
             // Pieces are digested and written while the next one arrives.
             CompletableFuture<Void> digest = digest(piece.toBytes());
             if (ended && rest.isEmpty()) {

@@ -51,8 +51,13 @@ final class UncommittedData {
 
     /** Makes the change that uses the data fail if it was fenced. */
     void expectNoFence(RowCompareAndSet change) {
-        S3Error.SLOW_DOWN.throwIf(!ids.steadyNow().isBefore(deadline), "The upload has taken more than a day.");
+        checkDeadline();
         change.expect(fence(), null);
+    }
+
+    /** Fails once garbage collection may have looked for the data, because it would not find further pieces. */
+    void checkDeadline() {
+        S3Error.SLOW_DOWN.throwIf(!ids.steadyNow().isBefore(deadline), "The upload has taken more than a day.");
     }
 
     /**

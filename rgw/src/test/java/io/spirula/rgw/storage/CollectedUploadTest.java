@@ -94,11 +94,24 @@ class CollectedUploadTest {
     void anUploadOfMoreThanADayLeavesNothing() {
         NewObjectMetadata draft = new NewObjectMetadata("alice", "STANDARD", 4 * PIECE, Bytes.EMPTY, Map.of(), Map::of);
         ByteSource slow = () -> {
-            s3.now = s3.now.plus(Duration.ofDays(2));
+            s3.now = s3.now.plus(Duration.ofDays(blobs.isEmpty() ? 0 : 2));
             return body.next();
         };
         assertFailsAndLeavesNothing(
                 objects.put(KEY, draft, slow, version -> {}), "The upload has taken more than a day.");
+    }
+
+    @Test
+    void anUploadWritesNoPieceAfterItsIdWasExamined() {
+        NewObjectMetadata draft = new NewObjectMetadata("alice", "STANDARD", 4 * PIECE, Bytes.EMPTY, Map.of(), Map::of);
+        int[] calls = {0};
+        ByteSource stalling = () -> {
+            s3.now = s3.now.plus(Duration.ofDays(++calls[0] == 2 ? 2 : 0));
+            return calls[0] > 2
+                    ? new CompletableFuture<>()
+                    : CompletableFuture.completedFuture(Bytes.wrap(new byte[PIECE]));
+        };
+        assertThat(objects.put(KEY, draft, stalling, version -> {})).isCompletedExceptionally();
     }
 
     /** Clients repeat requests that get SlowDown. */

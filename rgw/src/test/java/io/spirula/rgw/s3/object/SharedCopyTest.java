@@ -9,9 +9,13 @@ import io.spirula.it.support.Tier;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.s3.S3Fixture.Answer;
+import io.spirula.rgw.storage.BlobRef;
 import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.BucketObjects;
 import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.Quota;
+import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.BlobTable;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.MemoryStore;
@@ -33,6 +37,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -246,6 +251,29 @@ class SharedCopyTest {
         assertThat(send("GET", "/one/n", "", next).body()).isEqualTo(DATA);
         delete("/one/n");
         deleteAll(1);
+    }
+
+    @Test
+    void aMoveDoesNotShareMovedDataThatLacksAPiece() {
+        s3.gateway
+                .settings()
+                .replace(GatewayMetadata.GLOBAL, StorageClassPlacement.SETTING + "COLD", null, "ec")
+                .join();
+        restart();
+        String data = text(2, BlobStore.PIECE_BYTES + 1000);
+        put("/one/a", data);
+        copy("/one/a", "/one/b");
+        BucketObjects objects = s3.gateway
+                .storage()
+                .objects(s3.gateway.buckets().find("", "one").join());
+        Function<Bytes, ObjectVersion> move = key ->
+                objects.transition(key, objects.find(key, null).join(), "COLD").join();
+        BlobRef moved = requireNonNull(move.apply(Bytes.of("a")).content().blob());
+        observed.store.blobs(moved.place()).remove(moved.id(), 1, 2).join();
+
+        assertThat(move.apply(Bytes.of("b")).storageClass()).isEqualTo("COLD");
+
+        assertThat(send("GET", "/one/b", "").body().equals(data)).isTrue();
     }
 
     @Test
