@@ -1,6 +1,7 @@
 package io.spirula.simulator.buckets;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.journal.PoolJournal;
 import io.spirula.rgw.packer.PackSettings;
 import io.spirula.rgw.repair.BucketIndexRepair;
 import io.spirula.rgw.storage.Bucket;
@@ -231,6 +232,9 @@ public final class BucketStorageRun {
             histories.forEach(history -> checkComparison(history, marked.contains(history.key)));
         } else {
             site.count("lost shards");
+            boolean lacksJournal = pools.pieces.keySet().stream()
+                    .noneMatch(name -> PoolJournal.isPart(name) && name.contains(bucket.id()));
+            histories.forEach(history -> history.lacksJournal = lacksJournal);
             shards.stream()
                     .filter(name -> name.equals(chosen) || random.nextInt(3) == 0)
                     .forEach(pools.shards::remove);

@@ -14,6 +14,7 @@ import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.SharedData;
 import io.spirula.rgw.storage.StorageUsage;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.rados.omap.ShardState;
 import io.spirula.simulator.SimulationFailure;
 import java.time.Duration;
 import java.util.List;
@@ -89,9 +90,12 @@ record FinalCheck(GatewayProcess.Site site, BucketWorkload work, GatewayProcess 
                 List.of(),
                 site.pools().shards.keySet().stream()
                         .filter(name -> name.utf8().startsWith("table.bucket."))
-                        .map(name -> name.utf8() + " "
-                                + Objects.requireNonNull(site.pools().shards.get(name))
-                                        .state())
+                        // A split whose gateway has stalled and then died may leave its target: see ShardSplit.
+                        .filter(name -> !Objects.requireNonNull(
+                                        site.pools().shards.get(name))
+                                .state()
+                                .equals(ShardState.EMPTY_TARGET))
+                        .map(Bytes::utf8)
                         .toList());
     }
 

@@ -113,6 +113,9 @@ final class KeyHistory {
     /** The ids of the versions that clients know, by their names. */
     final SortedMap<String, String> ids = new TreeMap<>();
 
+    /** Whether the bucket had no journal yet at the last loss of a shard. */
+    boolean lacksJournal;
+
     private final Simulation simulation;
     private final List<Operation> inProgress = new ArrayList<>();
     private final List<Operation> changes = new ArrayList<>();
@@ -276,7 +279,8 @@ final class KeyHistory {
      * change.
      */
     private boolean isSafe(Operation change, Set<String> doubtful) {
-        boolean mayBeDoubted = change.isContended || simulation.nowNanos() - change.beginNanos > LATE.toNanos();
+        boolean mayBeDoubted =
+                lacksJournal || change.isContended || simulation.nowNanos() - change.beginNanos > LATE.toNanos();
         return change.isJournaled
                 || change.hasChanged
                         && change.recorded != null
