@@ -305,7 +305,7 @@ public final class BucketStorageRun {
                         .allMatch(states -> states.getValue().contains(KeyHistory.find(found, states.getKey())))) {
             throw history.failure("the rebuild leaves " + found + " instead of " + restorable);
         }
-        history.restart(stored, restorable);
+        history.restart(stored, restorable, doubts);
         doubts.forEach(doubt ->
                 await("the deletion of a doubt", checker.repair(history.bucket).delete(doubt)));
     }
@@ -340,6 +340,6 @@ public final class BucketStorageRun {
         stored.forEach(version -> restorable
                 .computeIfAbsent(Version.of(version).name(), _ -> new LinkedHashSet<>())
                 .add(Optional.empty()));
-        history.restart(stored, restorable);
+        history.restart(stored, restorable, doubts);
     }
 }

@@ -3,6 +3,7 @@ package io.spirula.simulator.buckets;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.journal.JournalStatus;
 import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.DoubtfulObject;
 import io.spirula.rgw.storage.ObjectAttributeNames;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.simulator.Simulation;
@@ -289,10 +290,16 @@ final class KeyHistory {
     }
 
     /** Goes on from the versions that a repair has left. Another loss may undo what the journal does not have yet. */
-    void restart(List<ObjectVersion> stored, Map<String, Set<Optional<Version>>> restorable) {
+    void restart(
+            List<ObjectVersion> stored, Map<String, Set<Optional<Version>>> restorable, List<DoubtfulObject> givenUp) {
         List<Version> versions = stored.stream().map(Version::of).toList();
         note("the repair leaves " + versions);
         pasts = Set.of(new Past(versions, Map.of()));
+        changes.stream()
+                .filter(change -> !change.isJournaled)
+                .forEach(change -> restorable
+                        .computeIfAbsent(change.name, _ -> new LinkedHashSet<>())
+                        .addAll(change.replaced));
         changes.removeIf(change -> !inProgress.contains(change) && (change.hasChanged || change.recorded == null));
         restorable.forEach((name, states) -> {
             Operation repair = new Operation("the repair", name, same -> new Effect(same, List.of()));
@@ -300,6 +307,16 @@ final class KeyHistory {
             repair.endNanos = simulation.nowNanos();
             changes.add(repair);
         });
+        // The data of a doubtful version keeps its record until it is collected.
+        givenUp.stream()
+                .flatMap(doubt -> Stream.ofNullable(doubt.recorded()))
+                .map(doubt -> Version.of(doubt.version()))
+                .forEach(version -> {
+                    Operation doubt = new Operation("a doubt", version.name, same -> new Effect(same, List.of()));
+                    doubt.recorded = version;
+                    doubt.endNanos = simulation.nowNanos();
+                    changes.add(doubt);
+                });
         ids.clear();
         stored.forEach(version -> ids.put(Version.of(version).name, version.id()));
         isDamaged = false;
