@@ -25,6 +25,8 @@ import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.RecordedVersion;
 import io.spirula.rgw.storage.StorageUsage;
 import io.spirula.rgw.storage.VersionChange;
+import io.spirula.rgw.storage.VersionName;
+import io.spirula.rgw.storage.VersionState;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.ScanPosition;
@@ -40,6 +42,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -241,17 +244,26 @@ public record BucketIndexRepair(
                         page -> AsyncLoop.each(page, entry -> visitor.apply(DoubtfulObject.of(entry))));
     }
 
-    /** Gives up a doubtful object, and queues its data for garbage collection. */
+    /** Gives up a doubtful object, and queues its data for garbage collection unless its version has been restored. */
     public CompletableFuture<Boolean> delete(DoubtfulObject doubt) {
         Table index = storage.index(bucket);
+        List<VersionName> names = Stream.ofNullable(doubt.recorded())
+                .map(recorded -> new VersionName(doubt.key(), recorded.version().name()))
+                .toList();
         return index.find(doubt.key(), doubt.cell(), value -> value)
                 .thenCompose(stored -> stored == null
                         ? completedFuture(false)
-                        : index.commit(new GarbageEntry(
-                                        ids.steadyNow().plus(storage.garbageDelay()),
-                                        doubt.blobs(),
-                                        GarbageEntry.REPAIR)
-                                .addTo(new RowCompareAndSet(doubt.key()).remove(doubt.cell(), stored))));
+                        : VersionState.read(index, names).thenCompose(states -> {
+                            // A paused gateway may have listed the version again.
+                            boolean isRestored = states.stream()
+                                    .flatMap(state -> Stream.ofNullable(state.recorded()))
+                                    .anyMatch(indexed -> indexed.holds(doubt.name()));
+                            return index.commit(new GarbageEntry(
+                                            ids.steadyNow().plus(storage.garbageDelay()),
+                                            isRestored ? List.of() : doubt.blobs(),
+                                            GarbageEntry.REPAIR)
+                                    .addTo(new RowCompareAndSet(doubt.key()).remove(doubt.cell(), stored)));
+                        }));
     }
 
     /**

@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
+import io.spirula.rgw.backtrace.Backtrace;
 import io.spirula.rgw.journal.DamagedJournalException;
 import io.spirula.rgw.journal.JournalEntry;
 import io.spirula.rgw.pack.PackSlot;
@@ -28,6 +29,7 @@ import io.spirula.rgw.storage.UploadedPart;
 import io.spirula.rgw.storage.VersionChange;
 import io.spirula.rgw.storage.VersionName;
 import io.spirula.rgw.storage.VersionState;
+import io.spirula.rgw.store.AttributeChange;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.RowCompareAndSet;
@@ -39,6 +41,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -216,9 +219,26 @@ final class LostEntrySearch {
                     return AsyncLoop.each(
                             found,
                             data -> data.recorded() == null && hasLostGroup
-                                    ? CompletableFuture.allOf()
+                                    ? leaveToCopies(key, data.data())
                                     : listIfAbandoned(key, data));
                 });
+    }
+
+    /** Keeps garbage collection from taking a blob that copies may share for that of a failed upload. */
+    private CompletableFuture<Boolean> leaveToCopies(Bytes key, BlobRef blob) {
+        return storage.garbageCollector()
+                .abandoned()
+                .fence(bucket.id(), key, blob)
+                .thenCompose(isFenced -> isFenced
+                        ? KeyHoldings.find(index, key, Set.of(blob.hold())).thenApply(Map::isEmpty)
+                        : completedFuture(false))
+                .thenCompose(isUnheld -> isUnheld
+                        ? store.attributes()
+                                .changeAttributes(
+                                        blob.place(),
+                                        blob.id(),
+                                        AttributeChange.setting(SharedData.RELEASED, Backtrace.SET))
+                        : completedFuture(false));
     }
 
     private CompletableFuture<Optional<FoundData>> read(BlobRef data) {
