@@ -448,19 +448,25 @@ final class BucketWorkload {
 
         /** Moves a version's data to other blobs, which clients do not notice. */
         CompletableFuture<Void> move(String name) {
+            int startEpoch = epoch;
             return with(
-                    name,
-                    version -> send(
-                            operation(
-                                    "move " + name,
-                                    Version.of(version).name(),
-                                    versions -> new Effect(versions, List.of())),
-                            false,
-                            () -> objects.transition(
-                                            key,
-                                            version,
-                                            version.storageClass().equals("STANDARD") ? "COLD" : "STANDARD")
-                                    .thenApply(_ -> Optional.empty())));
+                            name,
+                            version -> send(
+                                    operation(
+                                            "move " + name,
+                                            Version.of(version).name(),
+                                            versions -> new Effect(versions, List.of())),
+                                    false,
+                                    () -> objects.transition(
+                                                    key,
+                                                    version,
+                                                    version.storageClass().equals("STANDARD") ? "COLD" : "STANDARD")
+                                            .thenApply(_ -> Optional.empty())))
+                    .whenComplete((_, _) -> {
+                        if (!isIntactSince(startEpoch)) {
+                            site.pools().leakingKeys.add(List.of(history.bucket.id(), key));
+                        }
+                    });
         }
 
         CompletableFuture<Void> copy(Client target, String name, boolean renames) {

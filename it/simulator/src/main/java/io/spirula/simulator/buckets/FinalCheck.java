@@ -116,7 +116,7 @@ record FinalCheck(GatewayProcess.Site site, BucketWorkload work, GatewayProcess 
         }
     }
 
-    /** The records of shared data may be lost with a shard, which is a known limit. */
+    /** The records of shared data and of moves may be lost with a shard, which is a known limit. */
     private void requireOnly(String what, Predicate<String> isNeeded) {
         expect(
                 what,
@@ -125,7 +125,7 @@ record FinalCheck(GatewayProcess.Site site, BucketWorkload work, GatewayProcess 
                         .filter(piece -> !isNeeded.test(piece.getKey()))
                         .filter(piece -> work.epoch == 0
                                 || !site.pools()
-                                        .sharingKeys
+                                        .leakingKeys
                                         .contains(piece.getValue().owner()))
                         .map(piece -> piece.getKey() + " "
                                 + piece.getValue().attributes().keySet())

@@ -66,8 +66,8 @@ final class MemoryPools {
     /** The pieces by their {@linkplain #pieceName names}. */
     final NavigableMap<String, Piece> pieces = new TreeMap<>();
 
-    /** The {@linkplain Piece#owner owners} whose data has ever been shared. */
-    final Set<List<Object>> sharingKeys = new HashSet<>();
+    /** The {@linkplain Piece#owner owners} whose data has ever been shared, or has moved during a damage. */
+    final Set<List<Object>> leakingKeys = new HashSet<>();
 
     private long writes;
 
@@ -185,13 +185,13 @@ final class MemoryPools {
     }
 
     /** One gateway's access to the blobs. */
-    record Blobs(NavigableMap<String, Piece> pieces, Set<List<Object>> sharingKeys, Link link) implements BlobPool {
+    record Blobs(NavigableMap<String, Piece> pieces, Set<List<Object>> leakingKeys, Link link) implements BlobPool {
         /** Writes or removes a piece, and returns true. */
         private boolean set(String id, long index, @Nullable Piece piece) {
             LOG.debug("{} sets {} to {}", link, pieceName(id, index), piece == null ? null : piece.attributes.keySet());
             pieces.compute(pieceName(id, index), (_, _) -> piece);
             if (piece != null && piece.attributes.containsKey(SharedData.SHARED)) {
-                sharingKeys.add(piece.owner());
+                leakingKeys.add(piece.owner());
             }
             return true;
         }
