@@ -91,6 +91,7 @@ record FinalCheck(GatewayProcess.Site site, BucketWorkload work, GatewayProcess 
                 site.pools().shards.keySet().stream()
                         .filter(name -> name.utf8().startsWith("table.bucket."))
                         // A split whose gateway has stalled and then died may leave its target: see ShardSplit.
+                        // An older shard does not know the newer overflow segments.
                         .filter(name -> !Objects.requireNonNull(
                                         site.pools().shards.get(name))
                                 .state()
