@@ -92,10 +92,11 @@ record FinalCheck(GatewayProcess.Site site, BucketWorkload work, GatewayProcess 
                         .filter(name -> name.utf8().startsWith("table.bucket."))
                         // A split whose gateway has stalled and then died may leave its target: see ShardSplit.
                         // An older shard does not know the newer overflow segments.
-                        .filter(name -> !Objects.requireNonNull(
-                                        site.pools().shards.get(name))
-                                .state()
-                                .equals(ShardState.EMPTY_TARGET))
+                        .filter(name -> name.utf8().contains("+")
+                                        && !site.counts().containsKey("old shards")
+                                || !Objects.requireNonNull(site.pools().shards.get(name))
+                                        .state()
+                                        .equals(ShardState.EMPTY_TARGET))
                         .map(Bytes::utf8)
                         .toList());
     }
