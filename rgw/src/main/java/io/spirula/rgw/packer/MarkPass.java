@@ -56,7 +56,7 @@ final class MarkPass {
         DeferredFailure failure = new DeferredFailure();
         return failure.after(new IntactShardScan(
                         store, name, evenIfNotDue ? bucket.index() : SparseScanTable.unlessFull(store, name))
-                .eachPage(TableSection.MARK, PAGE, page -> failure.run(() -> runPage(page)))
+                .eachPage(TableSection.PACK_NOTE, PAGE, page -> failure.run(() -> runPage(page)))
                 .thenCompose(unused -> packed));
     }
 
@@ -113,7 +113,7 @@ final class MarkPass {
                         BucketJournal.PARALLEL_COMMITS,
                         note -> bucket.index()
                                 .commit(new RowCompareAndSet(note.row())
-                                        .remove(new CellAddress(TableSection.MARK, note.column())))));
+                                        .remove(new CellAddress(TableSection.PACK_NOTE, note.column())))));
     }
 
     private CompletableFuture<?> pack(List<VersionState> states) {

@@ -129,7 +129,7 @@ final class BucketGarbage {
                                 false)))
                 .thenCompose(x -> collectEntries(listed -> true, true))
                 .thenCompose(x -> each(
-                        TableSection.MARK,
+                        TableSection.PACK_NOTE,
                         entry -> AsyncLoop.each(
                                 PackTask.packOfNote(entry).stream().toList(), packs()::remove)))
                 .thenCompose(x -> each(TableSection.PACK_QUEUE, entry -> {

@@ -44,7 +44,7 @@ public record VersionName(Bytes key, String name) {
     }
 
     CellAddress markCell() {
-        return new CellAddress(TableSection.MARK, Bytes.concat(List.of(MARK_PREFIX, Bytes.of(name))));
+        return new CellAddress(TableSection.PACK_NOTE, Bytes.concat(List.of(MARK_PREFIX, Bytes.of(name))));
     }
 
     /** Adds a new mark to a change of the key's row. */

@@ -20,8 +20,8 @@ public enum TableSection {
      * multipart objects.
      */
     BODY('b'),
-    /** The marks of the versions whose last change is not in the bucket's journal yet. */
-    MARK('n'),
+    /** The marks of the versions whose last change is not in the journal yet. Messages contain this older name. */
+    PACK_NOTE('n'),
     /** The packs that await a check or a compaction. Their rows sort after all keys of objects. */
     PACK_QUEUE('k'),
     /** Multipart uploads in progress. */
@@ -78,7 +78,7 @@ public enum TableSection {
     /** Returns whether most shards of a table usually have no entry of this kind: see {@link Table#scanSparse}. */
     public boolean isSparse() {
         return switch (this) {
-            case MARK, UPLOAD, PART, GARBAGE, PENDING, LOG -> true;
+            case PACK_NOTE, UPLOAD, PART, GARBAGE, PENDING, LOG -> true;
             default -> false;
         };
     }

@@ -217,8 +217,8 @@ public final class BucketStorageRun {
             Set<Bytes> marked = old
                     .omap()
                     .subMap(
-                            OmapKeys.before(TableSection.MARK.code(), Bytes.EMPTY, Bytes.EMPTY),
-                            OmapKeys.endOf(TableSection.MARK))
+                            OmapKeys.before(TableSection.PACK_NOTE.code(), Bytes.EMPTY, Bytes.EMPTY),
+                            OmapKeys.endOf(TableSection.PACK_NOTE))
                     .keySet()
                     .stream()
                     .map(OmapKeys::row)

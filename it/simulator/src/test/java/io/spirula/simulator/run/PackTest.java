@@ -675,10 +675,10 @@ class PackTest {
     void theFirstCheckpointMarksTheUnpackedVersionsOfOlderReleases() {
         IntStream.range(0, 50).forEach(i -> put("key" + i));
         Table index = s3.layer.storage().index(bucket());
-        get(ScanPosition.start(TableSection.MARK).scan(index, 1000))
+        get(ScanPosition.start(TableSection.PACK_NOTE).scan(index, 1000))
                 .entries()
-                .forEach(mark -> get(index.commit(
-                        new RowCompareAndSet(mark.row()).remove(new CellAddress(TableSection.MARK, mark.column())))));
+                .forEach(mark -> get(index.commit(new RowCompareAndSet(mark.row())
+                        .remove(new CellAddress(TableSection.PACK_NOTE, mark.column())))));
         maintainAfter(10);
         assertThat(names(GatewayPools.DATA)).isEmpty();
 

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** A {@link RowCompareAndSet} translated to the omap keys and values of a shard object. */
 final class OmapChange {
     private static final Set<TableSection> OF_PACKING =
-            EnumSet.of(TableSection.BODY, TableSection.MARK, TableSection.PACK_QUEUE);
+            EnumSet.of(TableSection.BODY, TableSection.PACK_NOTE, TableSection.PACK_QUEUE);
 
     final Bytes row;
     final Map<String, Long> counters;
