@@ -35,6 +35,7 @@ record BitRotFault(CorruptionKind damage) implements Nemesis.FaultInjector {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(4);
     private static final int MAX_POLLS = 1_500;
+    private static final Duration UNTIL_WRITTEN = Duration.ofMillis(300);
 
     /** The attribute with an object's version. Ceph: OI_ATTR. */
     static final Bytes INFO = Bytes.of("_");
@@ -107,6 +108,22 @@ record BitRotFault(CorruptionKind damage) implements Nemesis.FaultInjector {
         moveData(context, random);
     }
 
+    /** Crashes all OSDs but one, and then damages the writes that only this one has got. They are not acknowledged. */
+    static void onLastOsd(FaultContext context, RandomGenerator random) {
+        SimOsd last = context.anyOsd(random);
+        Duration away = FaultContext.randomDuration(random, 10).plus(UNTIL_WRITTEN);
+        context.osds().stream().filter(osd -> osd != last).forEach(osd -> fallBehind(context, osd, away));
+        context.damageObjects(UNTIL_WRITTEN, () -> {
+            for (ObjectLocation place : places(last)) {
+                if (context.allowsObjectDamage()
+                        && mayDamage(context, place)
+                        && othersWithVersion(context, last, place).isEmpty()) {
+                    of(MemoryStore.DamagedObjectPart.BLOCK).rot(context, last, place, random);
+                }
+            }
+        });
+    }
+
     /** Starts a backfill, a recovery, a split or a merge. */
     static void moveData(FaultContext context, RandomGenerator random) {
         switch (random.nextInt(4)) {
@@ -153,11 +170,21 @@ record BitRotFault(CorruptionKind damage) implements Nemesis.FaultInjector {
      * restore it. A write in flight may exist nowhere else yet.
      */
     private static boolean canBeRestored(FaultContext context, SimOsd osd, ObjectLocation place) {
-        ShardPgId pg = Objects.requireNonNull(place.collection.pg());
-        OsdMap map = context.cluster().osdMap();
-        if (map.pool(pg.pg().pool()) == null || context.damagedHeads.contains(place.object.withSnap(ObjectId.HEAD))) {
-            return false;
-        }
+        long pool = Objects.requireNonNull(place.collection.pg()).pg().pool();
+        return mayDamage(context, place)
+                && PgOsdMapView.of(context.cluster().osdMap(), new PgId(pool, 0))
+                        .redundancy()
+                        .isRecoverable(othersWithVersion(context, osd, place));
+    }
+
+    private static boolean mayDamage(FaultContext context, ObjectLocation place) {
+        long pool = Objects.requireNonNull(place.collection.pg()).pg().pool();
+        return context.cluster().osdMap().pool(pool) != null
+                && !context.damagedHeads.contains(place.object.withSnap(ObjectId.HEAD));
+    }
+
+    /** Returns the other OSDs on which the version that an OSD has of an object is durable. */
+    private static List<PgShard> othersWithVersion(FaultContext context, SimOsd osd, ObjectLocation place) {
         Bytes version = osd.store().attribute(place.collection, place.object, INFO);
         List<PgShard> having = new ArrayList<>();
         for (SimOsd other : context.osds()) {
@@ -170,7 +197,7 @@ record BitRotFault(CorruptionKind damage) implements Nemesis.FaultInjector {
                 }
             }
         }
-        return PgOsdMapView.of(map, new PgId(pg.pg().pool(), 0)).redundancy().isRecoverable(having);
+        return having;
     }
 
     /**

@@ -107,6 +107,10 @@ public final class NemesisCatalog {
     /** A kind of fault that lasts for minutes. It is not in {@link #ALL}, so a run has it only if it is named. */
     public static final Nemesis ONE_WAY = new Nemesis("one-way", TRANSIENT, 3, OneWayPartitionFault::inject);
 
+    /** A kind of fault that often makes objects unfound. A run has it only if it is named. */
+    public static final Nemesis ROT_LAST_COPY =
+            new Nemesis("rot-last-copy", DAMAGES_OBJECTS, 1, BitRotFault::onLastOsd);
+
     private NemesisCatalog() {}
 
     private static Nemesis ofStreams(String name, SimNetwork.StreamFault fault) {
@@ -125,7 +129,7 @@ public final class NemesisCatalog {
         }
         List<Nemesis> chosen = new ArrayList<>();
         for (String name : names.split(",", -1)) {
-            chosen.add(Stream.of(ALL, OF_SHARED_HOSTS, OF_ERASURE_CODES, List.of(ONE_WAY))
+            chosen.add(Stream.of(ALL, OF_SHARED_HOSTS, OF_ERASURE_CODES, List.of(ONE_WAY, ROT_LAST_COPY))
                     .flatMap(List::stream)
                     .filter(n -> n.name().equals(name))
                     .findFirst()
