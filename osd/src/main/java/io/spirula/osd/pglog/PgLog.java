@@ -253,10 +253,14 @@ public final class PgLog {
 
     /**
      * Forgets the requests of an object's versions that were marked lost, so that a client that resends such a request
-     * has it executed again. Ceph replies as if it had been done.
+     * has it executed again. Ceph replies as if it had been done. A lost object loses nothing up to its last deletion.
      */
     private void forgetLostRequests(PgLogEntry lost) {
-        eachAbout(lost.object(), lost.revertingTo(), at -> requests.forget(entries.get(at)));
+        List<PgLogEntry> newestFirst = new ArrayList<>();
+        eachAbout(lost.object(), lost.revertingTo(), at -> newestFirst.add(entries.get(at)));
+        newestFirst.stream()
+                .takeWhile(entry -> !(lost.isDelete() && entry.isDelete()))
+                .forEach(requests::forget);
     }
 
     /** Passes the indexes of an object's entries after {@code since} to an action, the newest first. */

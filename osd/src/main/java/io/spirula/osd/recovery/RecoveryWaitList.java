@@ -26,6 +26,9 @@ final class RecoveryWaitList {
     /** The missing objects of a replicated PG that a source has failed to deliver. */
     private final TreeSet<ObjectId> failedPulls = new TreeSet<>();
 
+    /** The awaited objects whose operations have been retried since they became unfound. */
+    private final TreeSet<ObjectId> retried = new TreeSet<>();
+
     /** The objects that this class has listed as damaged, also in earlier intervals. */
     private final TreeSet<ObjectId> listed = new TreeSet<>();
 
@@ -43,6 +46,7 @@ final class RecoveryWaitList {
     /** Drops all operations that wait for recovery, because the PG's interval has ended. */
     void reset() {
         waiting.clear();
+        retried.clear();
         failedPulls.clear();
     }
 
@@ -72,6 +76,7 @@ final class RecoveryWaitList {
 
     /** Continues the operations that wait for the object. They check again whether it is missing. */
     void wake(ObjectId object) {
+        retried.remove(object);
         TreeMap<Long, Runnable> ready = waiting.remove(object);
         if (ready != null) {
             ready.values().forEach(Runnable::run);
@@ -108,6 +113,19 @@ final class RecoveryWaitList {
     void failBadObjects() {
         List.copyOf(waiting.keySet()).forEach(this::failIfBadEverywhere);
         pg.members().unfound().objects(DamagedObjects.MAX).forEach(this::failIfBadEverywhere);
+        List.copyOf(waiting.keySet()).forEach(this::retryIfUnfound);
+    }
+
+    /**
+     * Lets the operations that began to wait before an object became unfound get backoffs. They could otherwise fill
+     * osd_client_message_cap, so that the OSD would not read the operator's mark_unfound_lost.
+     */
+    private void retryIfUnfound(ObjectId object) {
+        TreeMap<Long, Runnable> operations = waiting.get(object);
+        if (operations != null && pg.members().isMissing(object) && pg.isUnfound(object) && retried.add(object)) {
+            waiting.put(object, new TreeMap<>());
+            operations.values().forEach(Runnable::run);
+        }
     }
 
     private void failIfBadEverywhere(ObjectId object) {

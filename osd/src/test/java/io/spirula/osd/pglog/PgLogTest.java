@@ -167,8 +167,11 @@ class PgLogTest {
     }
 
     private static PgLogEntry lost(String name, EVersion version, EVersion prior, EVersion to) {
-        PgLogEntry e = entry(object(name), version, prior, ReqId.NONE);
         PgLogEntry.Op op = to.equals(EVersion.ZERO) ? PgLogEntry.Op.LOST_DELETE : PgLogEntry.Op.LOST_REVERT;
+        return entryOf(op, entry(object(name), version, prior, ReqId.NONE), to);
+    }
+
+    private static PgLogEntry entryOf(PgLogEntry.Op op, PgLogEntry e, EVersion to) {
         return new PgLogEntry(
                 op,
                 e.object(),
@@ -184,6 +187,18 @@ class PgLogTest {
                 e.cleanRegions(),
                 0,
                 List.of());
+    }
+
+    @Test
+    void aLostObjectKeepsTheRequestsUpToItsLastDeletion() {
+        write(1, 1, "o");
+        log.append(entryOf(PgLogEntry.Op.DELETE, entry(object("o"), v(1, 2), v(1, 1), request(2)), EVersion.ZERO));
+        write(1, 3, "o");
+        log.append(lost("o", v(2, 4), v(1, 3), EVersion.ZERO));
+
+        assertThat(log.resultOf(request(1))).isNotNull();
+        assertThat(log.resultOf(request(2))).isNotNull();
+        assertThat(log.resultOf(request(3))).isNull();
     }
 
     @Test

@@ -165,8 +165,11 @@ final class AcknowledgedWriteChecker {
         PoolWrites written = pools.get(pg.id().pg().pool());
         for (PgLogEntry lost : pg.members().log().after(since)) {
             if (written != null && lost.isLost()) {
-                pg.members().log().after(lost.revertingTo()).stream()
-                        .filter(entry -> isOlder(entry, lost) && written.has(entry))
+                // Writes that a deletion has removed already are not lost with the object.
+                pg.members().log().after(lost.revertingTo()).reversed().stream()
+                        .filter(entry -> isOlder(entry, lost))
+                        .takeWhile(entry -> !(lost.isDelete() && entry.isDelete()))
+                        .filter(written::has)
                         .findFirst()
                         .ifPresent(entry -> {
                             throw new SimulationFailure(pg + " discards " + entry.version() + " of " + lost.object()

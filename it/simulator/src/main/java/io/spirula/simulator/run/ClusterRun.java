@@ -48,7 +48,7 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
 
     static final String POOL = "data";
     /** The key under which the run's fault counts record how often {@code mark_unfound_lost} was run. */
-    private static final String GIVEN_UP = "given-up";
+    static final String GIVEN_UP = "given-up";
 
     /** The key that counts a run in which an object has left the fault model. */
     private static final String BEYOND_MODEL = "beyond-the-model";

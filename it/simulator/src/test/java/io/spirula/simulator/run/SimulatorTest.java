@@ -102,6 +102,17 @@ class SimulatorTest {
                 .isTrue();
     }
 
+    /** Waiting requests filled the OSD's message cap, so that it did not read the operator's command. */
+    @Test
+    @Tag(Tier.CI)
+    void anOperatorCanGiveUpAnObjectForWhichRequestsWait() {
+        RunSettings settings = settings(
+                "--nemeses rot-last-copy --erasure 0 --osds 3 --clients 2 --calls 0 --events 0 --watchers 0 --snapshots 0");
+        assertThat(LongStream.range(25, 25 + SEARCHED_SEEDS)
+                        .anyMatch(seed -> run(seed, settings).faults().containsKey(ClusterRun.GIVEN_UP)))
+                .isTrue();
+    }
+
     /** Uses small clusters, in which power failures once caused a loss of data. */
     @Test
     @Tag(Tier.CI)
