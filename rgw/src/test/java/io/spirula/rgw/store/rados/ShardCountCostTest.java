@@ -15,7 +15,6 @@ import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.packer.PackMaintenance;
 import io.spirula.rgw.repair.DamagedIndexMonitor;
 import io.spirula.rgw.storage.Bucket;
-import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.NewObjectMetadata;
 import io.spirula.rgw.storage.ObjectListing;
@@ -25,6 +24,7 @@ import io.spirula.rgw.storage.Versioning;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.MemoryStore;
 import io.spirula.rgw.store.ScanPosition;
+import io.spirula.rgw.store.StoreRepair;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.rados.omap.OmapKeys;
 import io.spirula.rgw.store.rados.omap.ShardState;
@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,6 +53,7 @@ class ShardCountCostTest {
         private final List<Gateway> drivers = new ArrayList<>();
         private final Map<String, Integer> costs = new TreeMap<>();
         private final int shards;
+        private String index = "";
 
         LargeBucket(int shards) {
             this.shards = shards;
@@ -73,13 +75,23 @@ class ShardCountCostTest {
         private GatewayStore newDriver() {
             Gateway driver = new Gateway(new Random(random.nextLong()), RadosStoreSettings.DEFAULT);
             drivers.add(driver);
-            InvocationHandler handler = (proxy, method, args) -> switch (method.getName()) {
-                case "table" -> args[0].equals(GatewayMetadata.ROOT) ? rest.table(GatewayMetadata.ROOT) : driver.table;
-                case "repair" -> Optional.of(driver.repair);
+            // The driver has only one table, and no data pool for journals.
+            StoreRepair repair = proxy(StoreRepair.class, (_, method, args) -> switch (method.getName()) {
+                case "places" -> List.of();
+                case String name
+                when name.equals("findDamage") && !args[0].equals(index) ->
+                    CompletableFuture.completedFuture(List.of());
+                default -> method.invoke(driver.repair, args);
+            });
+            return proxy(GatewayStore.class, (_, method, args) -> switch (method.getName()) {
+                case "table" -> args[0].equals(index) ? driver.table : rest.table((String) args[0]);
+                case "repair" -> Optional.of(repair);
                 default -> method.invoke(rest, args);
-            };
-            return (GatewayStore)
-                    Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {GatewayStore.class}, handler);
+            });
+        }
+
+        private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+            return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
         }
 
         GatewayStorageLayer newGateway() {
@@ -92,6 +104,7 @@ class ShardCountCostTest {
                     "", "large", "", "anna", Instant.EPOCH, Versioning.SUSPENDED, false, Bytes.EMPTY, Map.of());
             Bucket bucket = requireNonNull(get(gateway.buckets()
                     .create(draft.withDocument(Quota.OF_BUCKET, new Quota(true, -1, maxObjects).text()))));
+            index = bucket.table();
             get(drivers.getFirst().repair.scrubNextShards(TABLE));
             reactor.advance(Duration.ofMinutes(2));
             return bucket;
