@@ -29,7 +29,10 @@ public record UploadedPart(
         String etag,
         Instant modified,
         Map<String, String> checksums) {
-    public static final Codec<UploadedPart> CODEC = Codec.struct(2, 1, UploadedPart::encode, UploadedPart::decode);
+    /** A part with one blob has version 1, because changes compare the stored bytes of parts with their encodings. */
+    public static final Codec<UploadedPart> CODEC = Codec.of(
+            (part, out) -> out.struct(part.blobs.size() == 1 ? 1 : 2, 1, part::encode),
+            in -> in.struct(2, UploadedPart::decode));
 
     public static List<BlobRef> blobsOf(List<UploadedPart> parts) {
         return parts.stream().flatMap(part -> part.blobs.stream()).toList();
@@ -87,7 +90,9 @@ public record UploadedPart(
         out.u32(number).put(BlobRef.CODEC, blobs.getFirst()).u64(size);
         out.string(salt).string(etag).time(modified);
         out.map(checksums, (k, x) -> x.string(k), (v, x) -> x.string(v));
-        out.list(blobs.subList(1, blobs.size()), BlobRef.CODEC::encode);
+        if (blobs.size() > 1) {
+            out.list(blobs.subList(1, blobs.size()), BlobRef.CODEC::encode);
+        }
     }
 
     private static UploadedPart decode(Decoder in, int version) {
