@@ -147,6 +147,10 @@ record JournalHead(
     }
 
     int batchBytes() {
+        return batchBytesOf(segments);
+    }
+
+    private static int batchBytesOf(List<Segment> segments) {
         return segments.stream().mapToInt(segment -> segment.batch().size()).sum();
     }
 
@@ -165,13 +169,7 @@ record JournalHead(
         List<Segment> free =
                 segments.stream().filter(segment -> segment.sequence() > taken).toList();
         List<Segment> batches = free.stream().filter(Segment::isBatch).toList();
-        if (batches.isEmpty()
-                || !spills
-                        && batches.size() < MAX_BATCHES
-                        && batches.stream()
-                                        .mapToInt(segment -> segment.batch().size())
-                                        .sum()
-                                < MAX_BATCH_BYTES) {
+        if (batches.isEmpty() || !spills && batches.size() < MAX_BATCHES && batchBytesOf(batches) < MAX_BATCH_BYTES) {
             return List.of();
         }
         if (free.size() == segments.size()

@@ -50,7 +50,7 @@ record FoundData(
         Backtrace.@Nullable VersionRecord legacy,
         @Nullable PackState pack) {
     /** From the newest version to the oldest, and among the slots of one version from the best one on. */
-    static final Comparator<FoundData> ORDER = Comparator.<FoundData, String>comparing(found ->
+    private static final Comparator<FoundData> ORDER = Comparator.<FoundData, String>comparing(found ->
                     found.recorded == null ? "~" : found.recorded.version().order())
             .thenComparing(FoundData::isTentative)
             .thenComparingLong(
@@ -72,10 +72,8 @@ record FoundData(
         return store.attributes().attributes(data.place(), data.id()).thenCompose(attributes -> {
             Backtrace backtrace = new Backtrace(attributes);
             if (data.share() != null) {
-                return completedFuture(SharedReference.in(attributes).stream()
-                        .filter(reference -> reference.name().equals(data.hold()))
-                        .flatMap(reference -> reference.recorded().stream())
-                        .findFirst()
+                return completedFuture(SharedReference.find(attributes, data.hold())
+                        .flatMap(SharedReference::recorded)
                         .map(copy -> new FoundData(data, copy, NONE, null, null)));
             }
             Backtrace.VersionRecord legacy = backtrace.version();
@@ -90,6 +88,18 @@ record FoundData(
                     .thenApply(recorded ->
                             Optional.of(new FoundData(data, recorded.orElse(null), backtrace, legacy, null)));
         });
+    }
+
+    /** Returns the results of {@link #read} that exist, from the newest version to the oldest. */
+    static List<FoundData> sorted(List<Optional<FoundData>> results) {
+        return results.stream().flatMap(Optional::stream).sorted(ORDER).toList();
+    }
+
+    /** Returns whether copies may share the parts of a version whose list of parts is lost. */
+    static boolean hasLostGroup(List<FoundData> ofKey) {
+        return ofKey.stream()
+                .anyMatch(data ->
+                        data.recorded == null && data.backtrace.attributes().containsKey(SharedData.SHARED));
     }
 
     static Optional<FoundData> ofSlot(PackState pack, PackEntry entry) {
@@ -139,8 +149,8 @@ record FoundData(
                     .attributes(first.place(), share == null ? first.id() : share.anchor())
                     .thenCompose(attributes -> {
                         if (share != null) {
-                            return completedFuture(SharedReference.in(attributes).stream()
-                                    .anyMatch(reference -> reference.name().equals(share.reference())));
+                            return completedFuture(SharedReference.find(attributes, share.reference())
+                                    .isPresent());
                         }
                         return attributes.isEmpty()
                                 ? store.blobs(first.place()).exists(first.id(), 0)
@@ -192,9 +202,7 @@ record FoundData(
         return AsyncLoop.all(
                 SharedData.anchorsOf(requireNonNull(recorded).blobs()),
                 anchor -> blobs.attributes(anchor.place(), anchor.id())
-                        .thenCompose(attributes -> SharedReference.in(attributes).stream()
-                                .filter(reference -> reference.name().equals(data.hold()))
-                                .findFirst()
+                        .thenCompose(attributes -> SharedReference.find(attributes, data.hold())
                                 .map(reference ->
                                         blobs.changeAttributes(anchor.place(), anchor.id(), reference.keeping()))
                                 .orElseGet(() -> completedFuture(false))));

@@ -18,7 +18,6 @@ import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.RecordedVersion;
 import io.spirula.rgw.storage.SharedData;
 import io.spirula.rgw.storage.VersionName;
-import io.spirula.rgw.store.AttributeChange;
 import io.spirula.rgw.store.RowCompareAndSet;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,7 +26,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -181,13 +179,8 @@ final class KeyRestoration {
     CompletableFuture<Void> end() {
         return AsyncLoop.map(List.copyOf(unclaimed.values()), range::read)
                 .thenCompose(all -> {
-                    List<FoundData> found = all.stream()
-                            .flatMap(Optional::stream)
-                            .sorted(FoundData.ORDER)
-                            .toList();
-                    boolean hasLostGroup = found.stream()
-                            .anyMatch(data -> data.recorded() == null
-                                    && data.backtrace().attributes().containsKey(SharedData.SHARED));
+                    List<FoundData> found = FoundData.sorted(all);
+                    boolean hasLostGroup = FoundData.hasLostGroup(found);
                     return AsyncLoop.each(found, data -> {
                         if (!unclaimed.containsKey(data.data().hold())) {
                             return CompletableFuture.allOf();
@@ -204,9 +197,7 @@ final class KeyRestoration {
 
     /** Copies may share the parts of a version whose list is lost, so none of them may become a doubtful object. */
     private CompletableFuture<?> leaveToCopies(BlobRef blob) {
-        return range.store()
-                .attributes()
-                .changeAttributes(blob.place(), blob.id(), AttributeChange.setting(SharedData.RELEASED, Backtrace.SET));
+        return SharedData.markReleased(range.store(), blob);
     }
 
     private CompletableFuture<?> decide(FoundData found) {

@@ -6,7 +6,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
-import io.spirula.rgw.backtrace.Backtrace;
 import io.spirula.rgw.journal.DamagedJournalException;
 import io.spirula.rgw.journal.JournalEntry;
 import io.spirula.rgw.pack.PackSlot;
@@ -29,7 +28,6 @@ import io.spirula.rgw.storage.UploadedPart;
 import io.spirula.rgw.storage.VersionChange;
 import io.spirula.rgw.storage.VersionName;
 import io.spirula.rgw.storage.VersionState;
-import io.spirula.rgw.store.AttributeChange;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.RowCompareAndSet;
@@ -208,14 +206,8 @@ final class LostEntrySearch {
                                 .toList(),
                         this::read))
                 .thenCompose(all -> {
-                    List<FoundData> found = all.stream()
-                            .flatMap(Optional::stream)
-                            .sorted(FoundData.ORDER)
-                            .toList();
-                    // Copies may share the parts of a version whose list is lost.
-                    boolean hasLostGroup = found.stream()
-                            .anyMatch(data -> data.recorded() == null
-                                    && data.backtrace().attributes().containsKey(SharedData.SHARED));
+                    List<FoundData> found = FoundData.sorted(all);
+                    boolean hasLostGroup = FoundData.hasLostGroup(found);
                     return AsyncLoop.each(
                             found,
                             data -> data.recorded() == null && hasLostGroup
@@ -232,13 +224,7 @@ final class LostEntrySearch {
                 .thenCompose(isFenced -> isFenced
                         ? KeyHoldings.find(index, key, Set.of(blob.hold())).thenApply(Map::isEmpty)
                         : completedFuture(false))
-                .thenCompose(isUnheld -> isUnheld
-                        ? store.attributes()
-                                .changeAttributes(
-                                        blob.place(),
-                                        blob.id(),
-                                        AttributeChange.setting(SharedData.RELEASED, Backtrace.SET))
-                        : completedFuture(false));
+                .thenCompose(isUnheld -> isUnheld ? SharedData.markReleased(store, blob) : completedFuture(false));
     }
 
     private CompletableFuture<Optional<FoundData>> read(BlobRef data) {

@@ -142,9 +142,7 @@ public final class AbandonedData {
         BlobRef first = data.getFirst();
         BucketJournal journal = storage.journal(bucketId);
         return store.attributes().attributes(first.place(), first.id()).thenCompose(attributes -> {
-            Optional<SharedReference> reference = SharedReference.in(attributes).stream()
-                    .filter(each -> each.name().equals(first.hold()))
-                    .findFirst();
+            Optional<SharedReference> reference = SharedReference.find(attributes, first.hold());
             if (first.share() == null
                     ? attributes.isEmpty() || attributes.containsKey(SharedData.RELEASED)
                     : reference.isEmpty()) {

@@ -23,7 +23,7 @@ public record JournaledGarbage(
     /** Returns the garbage that an entry has, or null if it is about a version. */
     public static @Nullable JournaledGarbage of(JournalEntry entry) {
         Decoder in = new Decoder(entry.value());
-        return entry.name().startsWith(PREFIX)
+        return isGarbage(entry)
                 ? new JournaledGarbage(in.list(BlobRef.CODEC::decode), in.bool() ? in.get(ObjectVersion.CODEC) : null)
                 : null;
     }

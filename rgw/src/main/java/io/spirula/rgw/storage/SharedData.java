@@ -182,10 +182,13 @@ public record SharedData(GatewayStore store, AbandonedData abandoned) {
         if (!isNeeded) {
             return removeFirstPiece(blob.address(), Map.of());
         }
-        return blob.hold().equals(OWNER)
-                ? store.attributes()
-                        .changeAttributes(blob.place(), blob.id(), AttributeChange.setting(RELEASED, Backtrace.SET))
-                : completedFuture(false);
+        return blob.hold().equals(OWNER) ? markReleased(store, blob) : completedFuture(false);
+    }
+
+    /** Records that only copies hold a blob. */
+    public static CompletableFuture<Boolean> markReleased(GatewayStore store, BlobRef blob) {
+        return store.attributes()
+                .changeAttributes(blob.place(), blob.id(), AttributeChange.setting(RELEASED, Backtrace.SET));
     }
 
     private CompletableFuture<Map<String, Bytes>> attributes(BlobAddress blob) {

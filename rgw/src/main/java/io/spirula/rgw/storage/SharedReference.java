@@ -30,29 +30,34 @@ public record SharedReference(
     public static List<SharedReference> in(Map<String, Bytes> attributes) {
         return attributes.entrySet().stream()
                 .filter(attribute -> attribute.getKey().startsWith(PREFIX))
-                .map(attribute -> new Decoder(attribute.getValue())
-                        .struct(
-                                1,
-                                (in, version) -> new SharedReference(
-                                        attribute.getKey().substring(PREFIX.length()),
-                                        in.string(),
-                                        in.bytes(),
-                                        in.time(),
-                                        new TreeMap<>(in.map(Decoder::u64, Decoder::u64)),
-                                        in.bytes())))
+                .map(attribute -> decode(attribute.getKey().substring(PREFIX.length()), attribute.getValue()))
                 .toList();
+    }
+
+    /** Returns the reference with a name among the attributes of a blob. */
+    public static Optional<SharedReference> find(Map<String, Bytes> attributes, String name) {
+        return Optional.ofNullable(attributes.get(attribute(name))).map(stored -> decode(name, stored));
+    }
+
+    private static SharedReference decode(String name, Bytes stored) {
+        return new Decoder(stored)
+                .struct(
+                        1,
+                        (in, version) -> new SharedReference(
+                                name,
+                                in.string(),
+                                in.bytes(),
+                                in.time(),
+                                new TreeMap<>(in.map(Decoder::u64, Decoder::u64)),
+                                in.bytes()));
     }
 
     /** Adds a copy's hold on one range to the attributes of the range's anchor, which may have lost it. */
     public static void restore(Map<String, Bytes> attributes, String bucketId, Bytes key, BlobRef range) {
         String attribute = attribute(range.hold());
         NavigableMap<Long, Long> pieces = piecesOf(List.of(range));
-        if (attributes.containsKey(attribute)) {
-            in(Map.of(attribute, attributes.get(attribute)))
-                    .getFirst()
-                    .pieces
-                    .forEach((start, end) -> pieces.merge(start, end, Math::max));
-        }
+        find(attributes, range.hold())
+                .ifPresent(old -> old.pieces.forEach((start, end) -> pieces.merge(start, end, Math::max)));
         attributes.put(SharedData.SHARED, Backtrace.SET);
         attributes.put(
                 attribute,
