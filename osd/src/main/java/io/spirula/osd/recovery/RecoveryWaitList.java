@@ -117,8 +117,8 @@ final class RecoveryWaitList {
     }
 
     /**
-     * Lets the operations that began to wait before an object became unfound get backoffs. They could otherwise fill
-     * osd_client_message_cap, so that the OSD would not read the operator's mark_unfound_lost.
+     * Retries the operations that began to wait before an object became unfound, so that they get backoffs. They could
+     * otherwise fill osd_client_message_cap, so that the OSD would not read the operator's mark_unfound_lost.
      */
     private void retryIfUnfound(ObjectId object) {
         TreeMap<Long, Runnable> operations = waiting.get(object);

@@ -88,7 +88,7 @@ public final class BlobMover {
             this.isSame = isSame;
         }
 
-        /** This gateway moves the holders of one anchor one after the other. */
+        /** Moves the version. A gateway moves the holders of one anchor one after the other. */
         CompletableFuture<ObjectVersion> run() {
             return index.recorded(key, version)
                     .thenCompose(old -> SharedData.anchorsOf(old.blobs()).stream()

@@ -89,7 +89,7 @@ public final class RowCompareAndSet {
         return this;
     }
 
-    /** Lets the driver wait for the further changes that the caller's task commits, to write them together. */
+    /** Marks this change for a batch: the driver writes it together with the further changes of the caller's task. */
     public RowCompareAndSet oneOfMany() {
         isOneOfMany = true;
         return this;

@@ -192,7 +192,7 @@ public final class BucketStorageRun {
         }
     }
 
-    /** Lets each gateway start some periodic work, which may be in progress at the next step. */
+    /** Starts periodic work on each gateway. The work may be in progress at the next step. */
     private void maintainAll() {
         List.copyOf(gateways).stream()
                 .filter(gateway -> !gateway.host.isStalled())

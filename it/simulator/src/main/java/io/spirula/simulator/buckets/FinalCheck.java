@@ -101,7 +101,7 @@ record FinalCheck(GatewayProcess.Site site, BucketWorkload work, GatewayProcess 
                         .toList());
     }
 
-    /** Lets days pass, until reservations and fences have ended. Only a damaged index may have doubtful objects. */
+    /** Advances the clock until reservations and fences end. Only a damaged index may have doubtful objects. */
     private void collect() {
         for (int i = 0; i < 3; i++) {
             checker.host.simulation().runFor(Duration.ofDays(4));

@@ -215,7 +215,7 @@ abstract class BucketScenario {
         shards.forEach(name -> get(pool(GatewayPools.INDEX).remove(Bytes.of(name))));
     }
 
-    /** Lets the time pass within which a change must be in the journal. */
+    /** Advances the clock by the time within which a change must reach the journal. */
     final void awaitJournal() {
         simulation.runFor(Duration.ofSeconds(5));
     }

@@ -143,7 +143,7 @@ record RadosShardOmapStore(AsyncIoCtx io, ShardFence fence, Supplier<Completable
                 mark -> change(object, expecting(expected, mark).remove(), Errno.ECANCELED));
     }
 
-    /** Lets the fence see a shard's mark. If the read fails, the fence tries all marks. */
+    /** Reads a shard's state, from which the fence learns its mark. If the read fails, the fence tries all marks. */
     private CompletableFuture<?> readMark(Bytes object) {
         return state(object).exceptionally(x -> ShardState.INITIAL);
     }
