@@ -9,6 +9,7 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.maps.pool.SnapContext;
 import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.message.op.ObjectOpArgs;
+import io.spirula.common.message.op.OsdBackoff;
 import io.spirula.common.message.op.OsdOpCode;
 import io.spirula.common.message.op.OsdOpReply;
 import io.spirula.common.message.pg.OsdPgCreate2;
@@ -573,10 +574,24 @@ class ScrubTest {
         assertThat(pg().members().isMissing(object(7)))
                 .as("the read has found the damage")
                 .isTrue();
+        var block = (OsdBackoff) client.answers.removeFirst();
+        assertThat(block.op()).isEqualTo(OsdBackoff.Op.BLOCK);
         assertThat(client.answers).isEmpty();
+        primary()
+                .pgs
+                .handle(
+                        client,
+                        new OsdBackoff(
+                                block.pg(),
+                                block.epoch(),
+                                OsdBackoff.Op.ACK_BLOCK,
+                                block.id(),
+                                block.begin(),
+                                block.end()));
 
         cluster.setUp(true, absent);
         cluster.pass(Duration.ofSeconds(20));
+        assertThat(((OsdBackoff) client.answers.removeFirst()).op()).isEqualTo(OsdBackoff.Op.UNBLOCK);
         cluster.ask(client, cluster.map.epoch(), id, object(7), tid, 1, read);
         cluster.settle();
         assertThat(answer().ops().getFirst().output().utf8()).isEqualTo("contents of 7");
