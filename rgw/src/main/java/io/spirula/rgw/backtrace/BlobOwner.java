@@ -34,6 +34,10 @@ public record BlobOwner(String bucketId, Bytes key, long maxLength, int pieceByt
         return bucketId.substring(0, Math.min(PREFIX_LENGTH, bucketId.length())) + "_";
     }
 
+    public static String idPrefixOfBlob(String blobId) {
+        return blobId.substring(0, blobId.indexOf('_') + 1);
+    }
+
     /** Writes one piece of a blob that has this owner, with further attributes. */
     public CompletableFuture<Void> write(
             GatewayStore store, BlobAddress blob, long index, Bytes data, Map<String, Bytes> more) {

@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
 import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreRepair;
 import java.time.Duration;
@@ -129,20 +130,28 @@ public record JournalCompaction(PoolJournal journal) {
                                 .filter(run -> evenIfLeased || !run.isLeased(now()))
                                 .toList(),
                         run -> run.pieces() == JournalHead.LooseRun.WRITING
-                                ? journal.countPieces(run.id()).thenCompose(count -> cancel(run.id(), count))
+                                ? journal.countPieces(run.id()).thenCompose(count -> cancel(run.id(), count, true))
                                 : remove(run.id(), run.pieces())));
     }
 
-    /** Removes a run unless it has become a segment. */
-    private CompletableFuture<?> cancel(String run, long pieces) {
+    /**
+     * Removes a run unless it has become a segment.
+     *
+     * @param mayGrow whether one more piece may arrive
+     */
+    private CompletableFuture<?> cancel(String run, long pieces, boolean mayGrow) {
         return journal.update(head -> head.hasSegment(run)
                         ? Optional.empty()
                         : Optional.of(head.with(JournalHead.LooseRun.dead(run, pieces))))
                 .thenCompose(x -> journal.read())
-                .thenCompose(found ->
-                        found.filter(stored -> stored.head().hasSegment(run)).isPresent()
-                                ? CompletableFuture.allOf()
-                                : remove(run, pieces).thenAccept(x -> {}));
+                .thenCompose(found -> found.filter(stored -> stored.head().hasSegment(run))
+                                .isPresent()
+                        ? CompletableFuture.allOf()
+                        : CompletableFuture.allOf(
+                                        mayGrow ? journal.removeLater().apply(run, pieces + 1) : completedFuture(false))
+                                .exceptionallyCompose(FutureFailures.ignoring(StoreException.Full.class))
+                                .thenCompose(x -> remove(run, pieces))
+                                .thenAccept(x -> {}));
     }
 
     private CompletableFuture<?> remove(String run, long pieces) {
@@ -189,11 +198,12 @@ public record JournalCompaction(PoolJournal journal) {
                     .thenCompose(x -> flush(compresses))
                     .thenCompose(x -> journal.update(head -> link(head, status)))
                     .thenApply(Optional::isPresent)
-                    .exceptionallyCompose(error ->
-                            isInDoubt ? failedFuture(error) : cancel(id, pieces).thenCompose(x -> explain(error)))
+                    .exceptionallyCompose(error -> isInDoubt
+                            ? failedFuture(error)
+                            : cancel(id, pieces, false).thenCompose(x -> explain(error)))
                     .thenCompose(isLinked -> isLinked
                             ? removeLooseRuns(false).thenApply(x -> true)
-                            : cancel(id, pieces).thenApply(x -> false));
+                            : cancel(id, pieces, false).thenApply(x -> false));
         }
 
         /** A missing input is damage unless another compaction has replaced it. */
@@ -237,9 +247,9 @@ public record JournalCompaction(PoolJournal journal) {
             Bytes data = JournalEntry.toBlock(block, compresses);
             block.clear();
             blockBytes = 0;
-            return journal.writePiece(id, pieces++, data)
+            return renew().thenCompose(unused -> journal.writePiece(id, pieces++, data)
                     .whenComplete((x, error) ->
-                            isInDoubt = error != null && !(Futures.cause(error) instanceof StoreException.Full));
+                            isInDoubt = error != null && !(Futures.cause(error) instanceof StoreException.Full)));
         }
 
         private CompletableFuture<Void> renew() {

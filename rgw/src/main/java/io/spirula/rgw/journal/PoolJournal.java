@@ -27,14 +27,25 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The journal of one bucket in one pool. A bucket has several only while its data moves to another pool. */
-public record PoolJournal(GatewayStore store, String place, String bucketId, Clock clock, RandomGenerator random) {
+/**
+ * The journal of one bucket in one pool. A bucket has several only while its data moves to another pool.
+ *
+ * @param removeLater gets the id of a run whose writer may only be paused, and the most pieces that it can have written
+ */
+public record PoolJournal(
+        GatewayStore store,
+        String place,
+        String bucketId,
+        Clock clock,
+        RandomGenerator random,
+        BiFunction<String, Long, CompletableFuture<?>> removeLater) {
     /** The attribute that changes with each write of the head. A run has the bucket's id in it. */
     private static final String REVISION = "rgw.journal";
 

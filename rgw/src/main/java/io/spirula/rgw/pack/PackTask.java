@@ -9,7 +9,6 @@ import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
@@ -24,8 +23,6 @@ import org.jspecify.annotations.Nullable;
  * @param leasedUntil the time until which other gateways leave the task to the one that has begun it
  */
 public record PackTask(BlobAddress pack, Kind kind, Instant due, Instant leasedUntil) {
-    /** The time after which the write of a pack is no longer expected to arrive. */
-    public static final Duration LONGEST_WRITE = Duration.ofDays(1);
 
     public static final ScanPosition FIRST = new ScanPosition(TableSection.PACK_QUEUE, Bytes.ofHex("ff"), Bytes.EMPTY);
 
@@ -33,7 +30,7 @@ public record PackTask(BlobAddress pack, Kind kind, Instant due, Instant leasedU
     public enum Kind {
         /** A gateway has begun to move versions to the pack. */
         WRITING,
-        /** The pack was not written in time, but may still appear. */
+        /** Release 0.2 has found that the pack was not written in time. */
         MISSING,
         /** Versions of the pack have changed, so it may be sparse. */
         CHANGED,
@@ -68,12 +65,6 @@ public record PackTask(BlobAddress pack, Kind kind, Instant due, Instant leasedU
                                 Kind.valueOf(entry.column().utf8()),
                                 Instant.ofEpochSecond(in.u64()),
                                 in.time()));
-    }
-
-    /** Returns whether a gateway may create the pack even after a time. */
-    public boolean mayAppearAfter(Instant time) {
-        return kind == Kind.WRITING && due.plus(LONGEST_WRITE).isAfter(time)
-                || kind == Kind.MISSING && due.isAfter(time);
     }
 
     public PackTask leased(Instant until) {

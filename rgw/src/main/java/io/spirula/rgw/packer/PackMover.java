@@ -43,25 +43,32 @@ record PackMover(BucketPacks bucket) {
     /** Packs those of some versions that are in the index now, as many at a time as fill a pack. */
     CompletableFuture<Void> pack(List<VersionName> names) {
         List<Load> loads = new ArrayList<>();
+        List<VersionName> taken = new ArrayList<>();
         Iterable<Integer> starts = () -> IntStream.iterate(0, i -> i < names.size(), i -> i + STATES_PER_READ)
                 .iterator();
         return AsyncLoop.each(
-                starts,
-                start -> VersionState.read(
-                                bucket.index(), names.subList(start, Math.min(names.size(), start + STATES_PER_READ)))
-                        .thenCompose(states -> {
-                            states.stream()
-                                    .flatMap(state -> load(state).stream())
-                                    .forEach(loads::add);
-                            boolean isLast = start + STATES_PER_READ >= names.size();
-                            return isLast
-                                            || loads.stream()
-                                                            .mapToInt(load -> load.body.size())
-                                                            .sum()
-                                                    > bucket.settings().packBytes()
-                                    ? move(List.copyOf(loads)).thenRun(loads::clear)
-                                    : CompletableFuture.allOf();
-                        }));
+                        starts,
+                        start -> VersionState.read(
+                                        bucket.index(),
+                                        names.subList(start, Math.min(names.size(), start + STATES_PER_READ)))
+                                .thenCompose(states -> {
+                                    states.stream()
+                                            .flatMap(state -> load(state).stream())
+                                            .forEach(loads::add);
+                                    // The gateway that has packed these may have died before it journaled them.
+                                    states.stream()
+                                            .filter(state -> state.mark() != null && !state.isUnpacked())
+                                            .forEach(state -> taken.add(state.name()));
+                                    boolean isLast = start + STATES_PER_READ >= names.size();
+                                    return isLast
+                                                    || loads.stream()
+                                                                    .mapToInt(load -> load.body.size())
+                                                                    .sum()
+                                                            > bucket.settings().packBytes()
+                                            ? move(List.copyOf(loads)).thenRun(loads::clear)
+                                            : CompletableFuture.allOf();
+                                }))
+                .thenRun(() -> bucket.storage().journalSoon(bucket.bucketId(), taken));
     }
 
     /** A version whose body the index has lost stays there, and its checks report it. */
@@ -90,8 +97,13 @@ record PackMover(BucketPacks bucket) {
 
     private CompletableFuture<?> write(String place, List<RecordedLoad> loads) {
         bucket.requireSpace(place);
-        BlobAddress pack = new BlobAddress(
-                place, PackSlot.newPackId(bucket.bucketId(), bucket.ids().unique()));
+        return bucket.storage()
+                .reservations()
+                .reservePack(bucket.bucketId(), place)
+                .thenCompose(id -> write(new BlobAddress(place, id.id()), loads).thenRun(id.settle()));
+    }
+
+    private CompletableFuture<Boolean> write(BlobAddress pack, List<RecordedLoad> loads) {
         List<PackEntry> entries = new ArrayList<>();
         for (RecordedLoad next : loads) {
             VersionState indexed = next.load.indexed;

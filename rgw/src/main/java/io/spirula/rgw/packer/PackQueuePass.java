@@ -103,7 +103,7 @@ final class PackQueuePass {
     private CompletableFuture<Void> inspect(List<PackTask> tasks) {
         return PackInspection.of(bucket, tasks.getFirst().pack()).thenCompose(found -> {
             if (found.isEmpty()) {
-                return AsyncLoop.each(tasks, this::endWithoutPack);
+                return AsyncLoop.each(tasks, bucket::dequeue);
             }
             PackInspection pack = found.get();
             Predicate<PackTask.Kind> isDue =
@@ -140,17 +140,6 @@ final class PackQueuePass {
         return task.kind() == PackTask.Kind.ERASE
                 && task.due().isAfter(latestRetry)
                 && bucket.isFull(task.pack().place());
-    }
-
-    private CompletableFuture<Boolean> endWithoutPack(PackTask task) {
-        if (!task.mayAppearAfter(start)) {
-            return bucket.dequeue(task);
-        }
-        return task.kind() == PackTask.Kind.MISSING
-                ? completedFuture(false)
-                : bucket.queue(new PackTask(
-                                task.pack(), PackTask.Kind.MISSING, task.due().plus(PackTask.LONGEST_WRITE)))
-                        .thenCompose(queued -> bucket.dequeue(task));
     }
 
     private CompletableFuture<Void> mergeUnlessAlone(PackInspection pack) {

@@ -1,6 +1,7 @@
 package io.spirula.rgw.repair;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
@@ -22,10 +23,12 @@ import io.spirula.rgw.pack.PackState;
 import io.spirula.rgw.pack.PackStore;
 import io.spirula.rgw.pack.PackTask;
 import io.spirula.rgw.packer.PackSettings;
+import io.spirula.rgw.storage.AbandonedData;
 import io.spirula.rgw.storage.BlobRef;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketJournal;
 import io.spirula.rgw.storage.ObjectStorage;
+import io.spirula.rgw.storage.RepairRecords;
 import io.spirula.rgw.storage.SharedData;
 import io.spirula.rgw.storage.SharedReference;
 import io.spirula.rgw.store.BlobStore;
@@ -38,12 +41,15 @@ import io.spirula.rgw.store.StoreRepair;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +62,8 @@ final class BlobScan {
 
     /** The start of a note's name, which sorts before those of a journal's entries. */
     private static final String NOTE = "!";
+
+    private static final String FENCE = "!";
 
     private static final int PAGE = 1000;
     private static final CellAddress POSITION = new CellAddress(TableSection.SETTING);
@@ -84,6 +92,15 @@ final class BlobScan {
         }
     }
 
+    /**
+     * What the attributes of one blob say.
+     *
+     * @param keys the keys that may hold the blob or one of its references
+     * @param released the blob's group if it is a released anchor
+     * @param others the references of keys that are not wanted
+     */
+    private record Noted(Map<BlobRef, Bytes> keys, List<BlobRef> released, List<SharedReference> others) {}
+
     private final ObjectStorage storage;
     private final GatewayStore store;
     private final StoreRepair driver;
@@ -92,6 +109,7 @@ final class BlobScan {
     private final List<String> lossIds;
     private final RepairProgress progress;
     private final Table scratch;
+    private final AbandonedData abandoned;
 
     /** @param lossIds the names of the losses that the wanted keys belong to */
     BlobScan(
@@ -108,9 +126,15 @@ final class BlobScan {
         this.lossIds = lossIds;
         this.progress = progress;
         scratch = store.table(bucket.rebuildTable());
+        abandoned = storage.garbageCollector().abandoned();
     }
 
-    /** Returns the data that an entry of {@link #notes} stands for, or null for another entry. */
+    /** Returns the fence that an entry of {@link #notes} stands for, or null for another entry. */
+    static RepairRecords.@Nullable Fence fenceOf(JournalEntry entry) {
+        return entry.name().startsWith(NOTE + FENCE) ? RepairRecords.Fence.CODEC.fromBytes(entry.value()) : null;
+    }
+
+    /** Returns the data that a note other than a fence stands for, or null for an entry of a journal. */
     static @Nullable BlobRef dataOf(JournalEntry entry) {
         return entry.name().startsWith(NOTE) ? BlobRef.CODEC.fromBytes(entry.value()) : null;
     }
@@ -139,18 +163,22 @@ final class BlobScan {
 
     /** Scans to the end. */
     CompletableFuture<Void> run() {
-        return start().thenCompose(first -> AsyncLoop.follow(
+        return new RepairRecords(store, bucket.id())
+                .sources()
+                .thenCompose(sources -> start().thenCompose(first -> AsyncLoop.follow(
                         first,
                         at -> at.places.isEmpty()
                                 ? completedFuture(Optional.empty())
-                                : scanPage(at).thenApply(Optional::of)))
-                .thenCompose(x -> noteCopiesOfGarbage());
+                                : scanPage(at, sources).thenApply(Optional::of))));
     }
 
-    /** A copy may have come from another bucket. It holds the only data if its source has been deleted since. */
-    private CompletableFuture<Void> noteCopiesOfGarbage() {
-        return storage.garbageCollector()
-                .eachEntry(garbage -> AsyncLoop.each(SharedData.anchorsOf(garbage.blobs()), this::note));
+    /** Notes the fences of the wanted keys. */
+    CompletableFuture<Void> noteFences() {
+        return new RepairRecords(store, bucket.id())
+                .eachFence(fence -> note(
+                        fence.key(),
+                        FENCE + fence.entry().blobs().getFirst().hold(),
+                        RepairRecords.Fence.CODEC.toBytes(fence)));
     }
 
     /**
@@ -193,28 +221,36 @@ final class BlobScan {
                 });
     }
 
-    private CompletableFuture<Position> scanPage(Position at) {
+    private CompletableFuture<Position> scanPage(Position at, Set<String> sources) {
         String place = at.places.getFirst();
-        return driver.listBlobs(place, BlobOwner.idPrefix(bucket.id()), at.cursor)
-                .thenCompose(page -> AsyncLoop.each(
-                                page.ids(),
-                                PARALLEL,
-                                id -> PackSlot.isPack(id)
-                                        ? notePack(new BlobAddress(place, id))
-                                        : PoolJournal.isPart(id)
-                                                ? AsyncLoop.each(
-                                                        storage.journal(bucket.id()).all().stream()
-                                                                .filter(journal ->
-                                                                        store.isSamePool(journal.place(), place))
-                                                                .toList(),
-                                                        journal -> journal.removeIfUnlisted(id)
-                                                                .exceptionallyCompose(FutureFailures.ignoring(
-                                                                        DamagedJournalException.class)))
-                                                : note(new BlobAddress(place, id)))
+        String own = BlobOwner.idPrefix(bucket.id());
+        return driver.listBlobs(place, sources.isEmpty() ? own : "", at.cursor)
+                .thenCompose(page -> AsyncLoop.each(page.ids(), PARALLEL, id -> {
+                            BlobAddress blob = new BlobAddress(place, id);
+                            boolean isOwn = id.startsWith(own);
+                            if (PackSlot.isPack(id)) {
+                                return isOwn ? notePack(blob) : CompletableFuture.allOf();
+                            }
+                            if (PoolJournal.isPart(id)) {
+                                return removeIfUnlisted(blob);
+                            }
+                            return isOwn || sources.contains(BlobOwner.idPrefixOfBlob(id))
+                                    ? note(blob)
+                                    : CompletableFuture.allOf();
+                        })
                         .thenCompose(x -> {
                             progress.advance("data objects scanned", page.examined());
                             return save(at, at.after(page, progress.skippedBlobs()));
                         }));
+    }
+
+    private CompletableFuture<Void> removeIfUnlisted(BlobAddress run) {
+        return AsyncLoop.each(
+                storage.journal(bucket.id()).all().stream()
+                        .filter(journal -> store.isSamePool(journal.place(), run.place()))
+                        .toList(),
+                journal -> journal.removeIfUnlisted(run.id())
+                        .exceptionallyCompose(FutureFailures.ignoring(DamagedJournalException.class)));
     }
 
     private CompletableFuture<Void> notePack(BlobAddress address) {
@@ -245,32 +281,57 @@ final class BlobScan {
                 entry -> note(entry.key(), BlobRef.of(entry.slot()))));
     }
 
-    private CompletableFuture<Void> note(BlobAddress blob) {
+    private CompletableFuture<?> note(BlobAddress blob) {
         return driver.attributes(blob.place(), blob.id())
                 .thenApply(attributes -> {
-                    Map<BlobRef, Bytes> keys = new LinkedHashMap<>();
                     BlobOwner owner = new Backtrace(attributes).owner();
-                    if (owner != null
-                            && owner.bucketId().equals(bucket.id())
-                            && !attributes.containsKey(SharedData.RELEASED)) {
+                    List<BlobRef> group = SharedData.groupOf(attributes).orElse(List.of());
+                    boolean isReleased = attributes.containsKey(SharedData.RELEASED);
+                    Map<BlobRef, Bytes> keys = new LinkedHashMap<>();
+                    if (owner != null && owner.bucketId().equals(bucket.id()) && (!isReleased || group.size() > 1)) {
                         keys.put(
                                 new BlobRef(blob.place(), blob.id(), owner.maxLength(), owner.pieceBytes()),
                                 owner.key());
                     }
-                    SharedReference.in(attributes).stream()
-                            .filter(reference -> reference.bucketId().equals(bucket.id()))
-                            .forEach(reference -> keys.put(reference.on(blob), reference.key()));
-                    return Optional.of(keys);
+                    List<SharedReference> others = new ArrayList<>();
+                    for (SharedReference reference : SharedReference.in(attributes)) {
+                        if (reference.bucketId().equals(bucket.id()) && isWanted.test(reference.key())) {
+                            keys.put(reference.on(blob), reference.key());
+                        } else {
+                            others.add(reference);
+                        }
+                    }
+                    return Optional.of(new Noted(keys, isReleased ? group : List.of(), others));
                 })
                 .exceptionallyCompose(error -> skipIfUnreadable(blob, error, progress))
-                .thenCompose(keys ->
-                        AsyncLoop.each(keys.orElse(Map.of()).entrySet(), data -> note(data.getValue(), data.getKey())));
+                .thenCompose(found -> AsyncLoop.each(
+                        found.stream().toList(),
+                        noted -> AsyncLoop.each(noted.keys.entrySet(), data -> note(data.getValue(), data.getKey()))
+                                .thenCompose(x -> noted.released.isEmpty() ? completedFuture(false) : sweep(noted))));
+    }
+
+    /** The lost entries may have included a release that had begun. Other damage must not stop this repair. */
+    private CompletableFuture<Boolean> sweep(Noted noted) {
+        return new SharedData(store, abandoned)
+                .sweep(noted.released, noted.others)
+                .exceptionallyCompose(error -> Stream.of(
+                                        StoreException.Damaged.class,
+                                        StoreException.TableOrBlobNotFound.class,
+                                        StoreException.Full.class,
+                                        DamagedJournalException.class)
+                                .anyMatch(kind -> kind.isInstance(Futures.cause(error)))
+                        ? completedFuture(false)
+                        : failedFuture(error));
     }
 
     private CompletableFuture<Boolean> note(Bytes key, BlobRef data) {
+        return note(key, data.hold(), BlobRef.CODEC.toBytes(data));
+    }
+
+    private CompletableFuture<Boolean> note(Bytes key, String name, Bytes value) {
         return isWanted.test(key)
                 ? scratch.commit(new RowCompareAndSet(key)
-                        .put(new CellAddress(NOTES, Bytes.of(data.hold())), BlobRef.CODEC.toBytes(data))
+                        .put(new CellAddress(NOTES, Bytes.of(name)), value)
                         .oneOfMany())
                 : completedFuture(false);
     }

@@ -11,6 +11,7 @@ import io.spirula.rgw.journal.JournalReader;
 import io.spirula.rgw.journal.JournalStatus;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.pack.PackSlot;
+import io.spirula.rgw.storage.BlobRef;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketIndexEntry;
 import io.spirula.rgw.storage.BucketJournal;
@@ -175,34 +176,41 @@ public record BucketIndexRepair(
                         each -> each.beginRebuild()
                                 .exceptionallyCompose(FutureFailures.ignoring(DamagedJournalException.class)))
                 .thenCompose(x -> scan.run())
+                .thenCompose(x -> scan.noteFences())
                 .thenCompose(x -> isIntact(journal, ranges))
                 .thenCompose(isIntact -> JournalReader.salvage(journal.all(), StoreRepair.RowRange.ALL)
-                        .thenCompose(heads -> journal.hasHadCheckpoint().thenCompose(hasHadCheckpoint -> {
-                            progress.say("writing the index");
-                            Optional<JournalStatus> status = heads.status().filter(found -> isIntact);
-                            var evidence = new KeyRestoration.Evidence(
-                                    isIntact,
-                                    isIntact
-                                            && !hasHadCheckpoint
-                                            && status.filter(JournalStatus::isComplete)
-                                                    .isEmpty(),
-                                    status.map(JournalStatus::lateFrom).orElse(Instant.MAX));
-                            return AsyncLoop.map(ranges, range -> restore(journal, scan, range, evidence))
-                                    .thenCompose(counts -> (isIntact ? journal.completeIfNeeded() : journal.rewrite())
-                                            .exceptionallyCompose(FutureFailures.ignoring(StoreException.Full.class))
-                                            .thenCompose(x -> journal.current())
-                                            .thenCompose(current -> current.updateStatus(
-                                                    now -> Optional.of(now.rebuiltAt(ids.steadyNow()))))
-                                            .thenApply(x -> new RebuildResult(
-                                                    ranges.stream()
-                                                            .map(RangeRebuild::range)
-                                                            .toList(),
-                                                    counts.stream()
-                                                            .mapToLong(Long::longValue)
-                                                            .sum(),
-                                                    status.map(JournalStatus::coveredUntil)
-                                                            .orElse(null))));
-                        })));
+                        .thenCompose(heads -> journal.records()
+                                .hasHadCheckpoint()
+                                .thenCompose(hasHadCheckpoint -> {
+                                    progress.say("writing the index");
+                                    Optional<JournalStatus> status =
+                                            heads.status().filter(found -> isIntact);
+                                    var evidence = new KeyRestoration.Evidence(
+                                            isIntact,
+                                            isIntact
+                                                    && !hasHadCheckpoint
+                                                    && status.filter(JournalStatus::isComplete)
+                                                            .isEmpty(),
+                                            status.map(JournalStatus::lateFrom).orElse(Instant.MAX));
+                                    return AsyncLoop.map(ranges, range -> restore(journal, scan, range, evidence))
+                                            .thenCompose(counts -> (isIntact
+                                                            ? journal.completeIfNeeded()
+                                                            : journal.rewrite())
+                                                    .exceptionallyCompose(
+                                                            FutureFailures.ignoring(StoreException.Full.class))
+                                                    .thenCompose(x -> journal.current())
+                                                    .thenCompose(current -> current.updateStatus(
+                                                            now -> Optional.of(now.rebuiltAt(ids.steadyNow()))))
+                                                    .thenApply(x -> new RebuildResult(
+                                                            ranges.stream()
+                                                                    .map(RangeRebuild::range)
+                                                                    .toList(),
+                                                            counts.stream()
+                                                                    .mapToLong(Long::longValue)
+                                                                    .sum(),
+                                                            status.map(JournalStatus::coveredUntil)
+                                                                    .orElse(null))));
+                                })));
     }
 
     private static StoreRepair.RowRange rowsOf(RangeRebuild lost) {
@@ -276,7 +284,19 @@ public record BucketIndexRepair(
                 .thenCompose(found -> found.isEmpty()
                         ? completedFuture(false)
                         : FoundData.exists(storage.store(), found.get())
-                                .thenCompose(exists -> exists ? restore(doubt, found.get()) : completedFuture(false)));
+                                .thenCompose(exists -> exists ? keep(found.get()) : completedFuture(false))
+                                .thenCompose(isKept -> isKept ? restore(doubt, found.get()) : completedFuture(false)));
+    }
+
+    /** The upload or the copy of a version may only be paused, and must not remove its data when it fails. */
+    private CompletableFuture<Boolean> keep(RecordedVersion version) {
+        List<BlobRef> blobs = version.blobs();
+        boolean isOneWrite = version.version().content().blob() != null
+                || !blobs.isEmpty()
+                        && blobs.stream()
+                                .allMatch(blob -> blob.share() != null
+                                        && blob.hold().equals(blobs.getFirst().hold()));
+        return isOneWrite ? FoundData.keep(storage.store(), blobs) : completedFuture(true);
     }
 
     /** A doubt that an older release has listed has its version in the backtrace. */
@@ -359,7 +379,7 @@ public record BucketIndexRepair(
                     RowCompareAndSet change = new RowCompareAndSet(doubt.key())
                             .expect(BucketIndexEntry.CELL, stored)
                             .expect(noncurrent, null);
-                    recorded.blobs().forEach(blob -> change.remove(DoubtfulObject.cell(blob.id())));
+                    recorded.blobs().forEach(blob -> change.remove(DoubtfulObject.cell(blob.hold())));
                     change.remove(doubt.cell(), cells.get(doubt.cell()));
                     change.put(
                             BucketIndexEntry.CELL,

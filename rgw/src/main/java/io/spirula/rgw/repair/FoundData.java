@@ -1,6 +1,5 @@
 package io.spirula.rgw.repair;
 
-import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
@@ -25,6 +24,7 @@ import io.spirula.rgw.store.AttributeChange;
 import io.spirula.rgw.store.BlobAttributes;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.StoreException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -38,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  * A blob, a slot or a copy's reference that a scan has found in a data pool, with what it says about itself.
  *
  * @param data an upper bound of the blob, or what stands for the slot or the reference
+ * @param all what must be kept or released together with it: the group of a shared anchor, or the ranges of a reference
+ * @param time the time just before its commit, if that is known
  * @param recorded the version that it was written for, if that is known
  * @param backtrace the attributes of a blob or a slot
  * @param legacy the record of release 0.1 or 0.2 that the version is from, if any
@@ -45,13 +47,19 @@ import org.jspecify.annotations.Nullable;
  */
 record FoundData(
         BlobRef data,
+        List<BlobRef> all,
+        @Nullable Instant time,
         @Nullable RecordedVersion recorded,
         Backtrace backtrace,
         Backtrace.@Nullable VersionRecord legacy,
         @Nullable PackState pack) {
-    /** From the newest version to the oldest, and among the slots of one version from the best one on. */
+    /**
+     * From the newest version to the oldest, and among the slots of one version from the best one on. An anchor
+     * precedes its group.
+     */
     private static final Comparator<FoundData> ORDER = Comparator.<FoundData, String>comparing(found ->
                     found.recorded == null ? "~" : found.recorded.version().order())
+            .thenComparingInt(found -> -found.all.size())
             .thenComparing(FoundData::isTentative)
             .thenComparingLong(
                     found -> found.pack == null ? 0 : -found.pack.header().generation());
@@ -59,7 +67,10 @@ record FoundData(
     private static final Backtrace NONE = new Backtrace(Map.of());
     private static final int MAX_PARTS = 10_000;
 
-    /** Reads what some data says about itself. The result is empty if it is gone, dead, or held only by copies. */
+    /**
+     * Reads what some data says about itself. The result is empty if it is gone or dead, or if only copies hold it and
+     * it is not the anchor of other blobs.
+     */
     static CompletableFuture<Optional<FoundData>> read(GatewayStore store, BlobRef data) {
         if (PackSlot.isSlot(data.address())) {
             PackStore packs = new PackStore(store);
@@ -73,20 +84,37 @@ record FoundData(
             Backtrace backtrace = new Backtrace(attributes);
             if (data.share() != null) {
                 return completedFuture(SharedReference.find(attributes, data.hold())
-                        .flatMap(SharedReference::recorded)
-                        .map(copy -> new FoundData(data, copy, NONE, null, null)));
+                        .map(reference -> {
+                            RecordedVersion copy = reference.recorded().orElse(null);
+                            return new FoundData(
+                                    data,
+                                    copy == null ? reference.ranges() : copy.blobs(),
+                                    reference.time(),
+                                    copy,
+                                    NONE,
+                                    null,
+                                    null);
+                        }));
             }
             Backtrace.VersionRecord legacy = backtrace.version();
+            List<BlobRef> group = SharedData.groupOf(attributes).orElse(List.of(data));
             if (attributes.isEmpty() || attributes.containsKey(SharedData.RELEASED)) {
-                return completedFuture(Optional.empty());
+                return completedFuture(Optional.of(new FoundData(data, group, null, null, backtrace, null, null))
+                        .filter(found -> group.size() > 1));
             }
             return (legacy == null
                             ? AbandonedData.uploaded(store, data)
                             : legacyParts(store, backtrace)
                                     .thenApply(parts -> Optional.of(new RecordedVersion(
                                             ObjectVersion.CODEC.fromBytes(legacy.version()), parts))))
-                    .thenApply(recorded ->
-                            Optional.of(new FoundData(data, recorded.orElse(null), backtrace, legacy, null)));
+                    .thenApply(recorded -> Optional.of(new FoundData(
+                            data,
+                            group,
+                            recorded.map(found -> found.version().modified()).orElse(null),
+                            recorded.orElse(null),
+                            backtrace,
+                            legacy,
+                            null)));
         });
     }
 
@@ -95,11 +123,16 @@ record FoundData(
         return results.stream().flatMap(Optional::stream).sorted(ORDER).toList();
     }
 
-    /** Returns whether copies may share the parts of a version whose list of parts is lost. */
-    static boolean hasLostGroup(List<FoundData> ofKey) {
-        return ofKey.stream()
-                .anyMatch(data ->
-                        data.recorded == null && data.backtrace.attributes().containsKey(SharedData.SHARED));
+    /** Returns whether this is the anchor of a group that only copies hold. */
+    boolean isReleased() {
+        return backtrace.attributes().containsKey(SharedData.RELEASED);
+    }
+
+    /** Returns whether this is a blob without a version that may belong to a group, which no copy shares yet. */
+    boolean isLoose() {
+        return recorded == null
+                && data.share() == null
+                && !backtrace.attributes().containsKey(SharedData.SHARED);
     }
 
     static Optional<FoundData> ofSlot(PackState pack, PackEntry entry) {
@@ -110,7 +143,13 @@ record FoundData(
         return pack.isDead(entry.number())
                 ? Optional.empty()
                 : Optional.of(new FoundData(
-                        BlobRef.of(entry.slot()), recorded, changes, pack.hasBacktraces() ? record : null, pack));
+                        BlobRef.of(entry.slot()),
+                        recorded.data(),
+                        null,
+                        recorded,
+                        changes,
+                        pack.hasBacktraces() ? record : null,
+                        pack));
     }
 
     /** Returns the list of parts that begins at an anchor, or an empty value unless all of it can be read. */
@@ -176,33 +215,39 @@ record FoundData(
     DoubtfulObject doubt(Bytes key, DoubtfulObject.Reason reason) {
         return whole().map(version -> DoubtfulObject.of(key, reason, version))
                 .orElseGet(() -> recorded == null
-                        ? DoubtfulObject.ofUnclaimed(key, List.of(data))
+                        ? DoubtfulObject.ofUnclaimed(key, all)
                         : new DoubtfulObject(
                                 key,
                                 data.hold(),
                                 DoubtfulObject.Reason.PARTS_MISSING,
                                 recorded.version().id(),
-                                List.of(data),
+                                all,
                                 null));
     }
 
-    /** Keeps a failed upload or copy from removing the data. Returns false if it has begun to do so. */
+    /**
+     * Keeps a failed upload or copy from removing the data, and a {@linkplain #isLoose loose} blob from being shared.
+     * Returns false if it is being removed.
+     */
     CompletableFuture<Boolean> keep(GatewayStore store) {
+        return pack != null ? completedFuture(true) : keep(store, all);
+    }
+
+    /** Keeps the first of some blobs, or the ranges of one reference. */
+    static CompletableFuture<Boolean> keep(GatewayStore store, List<BlobRef> data) {
         BlobAttributes blobs = store.attributes();
-        if (pack != null) {
-            return completedFuture(true);
-        }
-        if (data.share() == null) {
+        BlobRef first = data.getFirst();
+        if (first.share() == null) {
             return blobs.changeAttributes(
-                    data.place(),
-                    data.id(),
+                    first.place(),
+                    first.id(),
                     new AttributeChange(
                             Map.of(Backtrace.DELETED, Bytes.EMPTY), Map.of(Backtrace.KEPT, Backtrace.SET), List.of()));
         }
         return AsyncLoop.all(
-                SharedData.anchorsOf(requireNonNull(recorded).blobs()),
+                SharedData.anchorsOf(data),
                 anchor -> blobs.attributes(anchor.place(), anchor.id())
-                        .thenCompose(attributes -> SharedReference.find(attributes, data.hold())
+                        .thenCompose(attributes -> SharedReference.find(attributes, first.hold())
                                 .map(reference ->
                                         blobs.changeAttributes(anchor.place(), anchor.id(), reference.keeping()))
                                 .orElseGet(() -> completedFuture(false))));

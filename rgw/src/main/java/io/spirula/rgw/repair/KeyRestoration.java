@@ -12,11 +12,10 @@ import io.spirula.rgw.pack.PackTask;
 import io.spirula.rgw.storage.BlobRef;
 import io.spirula.rgw.storage.BucketIndexEntry;
 import io.spirula.rgw.storage.DoubtfulObject;
-import io.spirula.rgw.storage.GarbageEntry;
 import io.spirula.rgw.storage.JournaledGarbage;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.RecordedVersion;
-import io.spirula.rgw.storage.SharedData;
+import io.spirula.rgw.storage.RepairRecords;
 import io.spirula.rgw.storage.VersionName;
 import io.spirula.rgw.store.RowCompareAndSet;
 import java.time.Instant;
@@ -26,6 +25,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -46,7 +46,7 @@ final class KeyRestoration {
      */
     record Evidence(boolean trustsJournal, boolean trustsBacktraces, Instant lateFrom) {}
 
-    /** The sort key of a version that is known, or an empty one and the time of its deletion. */
+    /** The sort key of a version that is known, or an empty one if it is deleted, and the time of its last change. */
     private record Known(String order, Instant time) {}
 
     private final RangeRestoration range;
@@ -89,6 +89,10 @@ final class KeyRestoration {
     }
 
     CompletableFuture<Void> add(JournalEntry next) {
+        RepairRecords.Fence fence = BlobScan.fenceOf(next);
+        if (fence != null) {
+            return range.write(fence.insertion());
+        }
         BlobRef noted = BlobScan.dataOf(next);
         if (noted != null) {
             if (PackSlot.isPack(noted.id())) {
@@ -143,7 +147,10 @@ final class KeyRestoration {
         RecordedVersion replaced = nullVersion;
         nullVersion = recorded;
         isNullJournaled = isJournaled;
-        known.put("null", new Known(recorded.version().order(), Instant.EPOCH));
+        known.compute(
+                "null",
+                (name, old) ->
+                        new Known(recorded.version().order(), isJournaled && old != null ? old.time : Instant.EPOCH));
         return replaced == null || replaced.version().deleteMarker()
                 ? CompletableFuture.allOf()
                 : range.write(DoubtfulObject.of(key, DoubtfulObject.Reason.CHANGE_INTERRUPTED, replaced)
@@ -177,27 +184,29 @@ final class KeyRestoration {
 
     /** Decides about the unclaimed data, and writes the key's entry. */
     CompletableFuture<Void> end() {
-        return AsyncLoop.map(List.copyOf(unclaimed.values()), range::read)
-                .thenCompose(all -> {
-                    List<FoundData> found = FoundData.sorted(all);
-                    boolean hasLostGroup = FoundData.hasLostGroup(found);
-                    return AsyncLoop.each(found, data -> {
-                        if (!unclaimed.containsKey(data.data().hold())) {
-                            return CompletableFuture.allOf();
-                        }
-                        data.whole().ifPresent(version -> claim(version.data()));
-                        return hasLostGroup && data.recorded() == null ? leaveToCopies(data.data()) : decide(data);
-                    });
-                })
+        return AsyncLoop.map(List.copyOf(unclaimed.values()), this::read)
+                .thenCompose(all -> AsyncLoop.each(FoundData.sorted(all), data -> {
+                    if (unclaimed.remove(data.data().hold()) == null) {
+                        return CompletableFuture.allOf();
+                    }
+                    boolean hasOthers =
+                            claim(data.whole().map(RecordedVersion::data).orElse(data.all()));
+                    return !data.isReleased()
+                            ? decide(data)
+                            : hasOthers ? discard(data.all(), null) : CompletableFuture.allOf();
+                }))
                 .thenCompose(x -> nullVersion == null ? CompletableFuture.allOf() : write(nullVersion, isNullJournaled))
                 .thenCompose(x -> entry == null
                         ? CompletableFuture.allOf()
                         : range.write(change().put(BucketIndexEntry.CELL, entry.toBytes())));
     }
 
-    /** Copies may share the parts of a version whose list is lost, so none of them may become a doubtful object. */
-    private CompletableFuture<?> leaveToCopies(BlobRef blob) {
-        return SharedData.markReleased(range.store(), blob);
+    /** Reads a loose blob again once no copy can begin to share it. */
+    private CompletableFuture<Optional<FoundData>> read(BlobRef data) {
+        return range.read(data)
+                .thenCompose(found -> found.filter(FoundData::isLoose)
+                        .map(loose -> loose.keep(range.store()).thenCompose(x -> range.read(data)))
+                        .orElseGet(() -> completedFuture(found)));
     }
 
     private CompletableFuture<?> decide(FoundData found) {
@@ -205,7 +214,7 @@ final class KeyRestoration {
         PackState pack = found.pack();
         if (found.backtrace().isDeleted()) {
             return discard(
-                    recorded == null ? List.of(found.data()) : recorded.blobs(),
+                    recorded == null ? found.all() : recorded.blobs(),
                     recorded != null && found.backtrace().isDeletedWithoutSuccessor() && evidence.trustsBacktraces
                             ? recorded.version()
                             : null);
@@ -240,7 +249,10 @@ final class KeyRestoration {
                 && !version.modified().isBefore(evidence.lateFrom)
                 && !(version.isNull()
                         && nullVersion != null
-                        && nullVersion.version().hasLock());
+                        && (nullVersion.version().hasLock()
+                                // A version that has changed long after the upload was not replaced by it.
+                                || other != null
+                                        && other.time.isAfter(version.modified().plus(LostEntrySearch.COMMIT_TIME))));
         return keep(found, () -> isLate ? restore(recorded, false) : doubt(found));
     }
 
@@ -249,13 +261,7 @@ final class KeyRestoration {
         return found.keep(range.store())
                 .thenCompose(isKept -> !isKept
                         ? CompletableFuture.allOf()
-                        : range.write(
-                                        found.pack() != null
-                                                ? change()
-                                                : GarbageEntry.fence(
-                                                                found.data(),
-                                                                range.ids().steadyNow())
-                                                        .addTo(change()))
+                        : (found.pack() == null ? range.fence(key, found.data()) : CompletableFuture.allOf())
                                 .thenCompose(x -> use.get()));
     }
 

@@ -23,7 +23,6 @@ import io.spirula.rgw.storage.KeyHoldings;
 import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.RecordedVersion;
-import io.spirula.rgw.storage.SharedData;
 import io.spirula.rgw.storage.UploadedPart;
 import io.spirula.rgw.storage.VersionChange;
 import io.spirula.rgw.storage.VersionName;
@@ -36,10 +35,11 @@ import io.spirula.rgw.store.StoreRepair;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -56,7 +56,7 @@ final class LostEntrySearch {
     private static final int PARALLEL = 32;
 
     /** The age up to which an upload or a copy that has recorded its version is expected to commit it. */
-    private static final Duration COMMIT_TIME = Duration.ofMinutes(1);
+    static final Duration COMMIT_TIME = Duration.ofMinutes(1);
 
     private final ObjectStorage storage;
     private final GatewayStore store;
@@ -78,14 +78,19 @@ final class LostEntrySearch {
         progress.say("comparing the index with its journal and the data pools");
         BucketJournal journal = storage.journal(bucket.id());
         BlobScan scan = new BlobScan(storage, bucket, key -> true, List.of(ids.unique()), progress);
-        return ScanPosition.start(TableSection.VERSION)
-                .eachPage(
-                        index,
-                        PAGE,
-                        page -> AsyncLoop.each(
-                                page.stream().map(Table.Entry::row).distinct().toList(),
-                                PARALLEL,
-                                this::replaceLostNewest))
+        return journal.records()
+                .eachFence(fence -> index.commit(fence.insertion().evenIfSealed()))
+                .thenCompose(x -> ScanPosition.start(TableSection.VERSION)
+                        .eachPage(
+                                index,
+                                PAGE,
+                                page -> AsyncLoop.each(
+                                        page.stream()
+                                                .map(Table.Entry::row)
+                                                .distinct()
+                                                .toList(),
+                                        PARALLEL,
+                                        this::replaceLostNewest)))
                 .thenCompose(x -> JournalComparison.run(journal, StoreRepair.RowRange.ALL, this::reconcile))
                 .thenAccept(x -> {})
                 .exceptionallyCompose(FutureFailures.on(DamagedJournalException.class, journal::rewrite))
@@ -205,26 +210,20 @@ final class LostEntrySearch {
                                 .filter(data -> !holders.containsKey(data.hold()))
                                 .toList(),
                         this::read))
-                .thenCompose(all -> {
-                    List<FoundData> found = FoundData.sorted(all);
-                    boolean hasLostGroup = FoundData.hasLostGroup(found);
-                    return AsyncLoop.each(
-                            found,
-                            data -> data.recorded() == null && hasLostGroup
-                                    ? leaveToCopies(key, data.data())
-                                    : listIfAbandoned(key, data));
+                .thenCompose(all -> AsyncLoop.map(
+                        FoundData.sorted(all),
+                        found -> stop(key, found)
+                                .thenCompose(isStopped -> isStopped
+                                        ? read(found.data())
+                                        : completedFuture(Optional.of(found).filter(FoundData::isReleased)))))
+                .thenCompose(stopped -> {
+                    Set<String> seen = new HashSet<>();
+                    return AsyncLoop.each(FoundData.sorted(stopped), found -> {
+                        boolean isFirst = seen.add(found.data().hold());
+                        found.all().forEach(blob -> seen.add(blob.hold()));
+                        return isFirst && !found.isReleased() ? list(key, found.data()) : CompletableFuture.allOf();
+                    });
                 });
-    }
-
-    /** Keeps garbage collection from taking a blob that copies may share for that of a failed upload. */
-    private CompletableFuture<Boolean> leaveToCopies(Bytes key, BlobRef blob) {
-        return storage.garbageCollector()
-                .abandoned()
-                .fence(bucket.id(), key, blob)
-                .thenCompose(isFenced -> isFenced
-                        ? KeyHoldings.find(index, key, Set.of(blob.hold())).thenApply(Map::isEmpty)
-                        : completedFuture(false))
-                .thenCompose(isUnheld -> isUnheld ? SharedData.markReleased(store, blob) : completedFuture(false));
     }
 
     private CompletableFuture<Optional<FoundData>> read(BlobRef data) {
@@ -232,32 +231,29 @@ final class LostEntrySearch {
                 .exceptionallyCompose(error -> BlobScan.skipIfUnreadable(data.address(), error, progress));
     }
 
-    /** Leaves the data of running uploads, moves and transfers alone. */
-    private CompletableFuture<?> listIfAbandoned(Bytes key, FoundData found) {
-        RecordedVersion recorded = found.recorded();
+    /** Keeps data from being committed or shared. Returns false for that of running uploads, moves and transfers. */
+    private CompletableFuture<Boolean> stop(Bytes key, FoundData found) {
         PackState pack = found.pack();
         BlobRef data = found.data();
-        boolean isYoung = recorded == null
-                || recorded.version()
-                        .modified()
-                        .plus(COMMIT_TIME)
-                        .isAfter(ids.clock().now());
-        if (pack != null) {
-            return pack.isComplete() && !pack.mayBeDead(PackSlot.numberOf(data.address()))
-                    ? list(key, data)
-                    : CompletableFuture.allOf();
+        if (pack != null || found.isReleased()) {
+            return completedFuture(
+                    pack != null && pack.isComplete() && !pack.mayBeDead(PackSlot.numberOf(data.address())));
         }
+        Instant time = found.time();
+        boolean isYoung = time == null
+                ? found.isLoose()
+                : time.plus(COMMIT_TIME).isAfter(ids.clock().now());
         List<GarbageEntry> entries = new ArrayList<>();
-        return (data.share() != null
-                        ? completedFuture(isYoung)
-                        : storage.reservations().isReserved(data.id()).thenApply(isReserved -> isReserved && isYoung))
+        return (isYoung && data.share() == null
+                        ? storage.reservations().isReserved(data.id())
+                        : completedFuture(isYoung))
                 .thenCompose(mayRun -> mayRun
                         ? completedFuture(true)
                         : eachOfKey(
                                         TableSection.GARBAGE,
                                         key,
                                         entry -> entries.add(GarbageEntry.CODEC.fromBytes(entry.value())))
-                                .thenApply(x -> recorded == null
+                                .thenApply(x -> found.isLoose()
                                         && entries.stream()
                                                 .flatMap(entry -> entry.blobs().stream())
                                                 .anyMatch(blob -> blob.hold().equals(data.hold()))))
@@ -266,7 +262,10 @@ final class LostEntrySearch {
                         : storage.garbageCollector()
                                 .abandoned()
                                 .fence(bucket.id(), key, data)
-                                .thenCompose(x -> list(key, data)));
+                                .thenCompose(x -> KeyHoldings.find(index, key, Set.of(data.hold())))
+                                .thenCompose(holders -> holders.isEmpty() && found.isLoose()
+                                        ? found.keep(store)
+                                        : completedFuture(holders.isEmpty())));
     }
 
     /** Reads the data after the key, because garbage collection removes it before its entry. */

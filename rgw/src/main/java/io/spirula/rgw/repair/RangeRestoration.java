@@ -20,6 +20,7 @@ import io.spirula.rgw.storage.MultisiteLink;
 import io.spirula.rgw.storage.ObjectChangeObserver;
 import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.ObjectVersion;
+import io.spirula.rgw.storage.RepairRecords;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreRepair;
@@ -116,6 +117,13 @@ final class RangeRestoration {
 
     CompletableFuture<Void> write(RowCompareAndSet change) {
         return target.write(change);
+    }
+
+    /** Keeps the upload or the copy of some data from committing. */
+    CompletableFuture<Void> fence(Bytes of, BlobRef data) {
+        return new RepairRecords(store(), bucket.id())
+                .addFence(of, data, ids.steadyNow())
+                .thenCompose(fence -> write(fence.insertion()));
     }
 
     void count(ObjectVersion version) {

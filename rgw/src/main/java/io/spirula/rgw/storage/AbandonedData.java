@@ -12,6 +12,8 @@ import io.spirula.rgw.backtrace.Backtrace;
 import io.spirula.rgw.backtrace.BlobAddress;
 import io.spirula.rgw.backtrace.BlobOwner;
 import io.spirula.rgw.journal.JournalStatus;
+import io.spirula.rgw.pack.PackStore;
+import io.spirula.rgw.pack.PackTask;
 import io.spirula.rgw.store.AttributeChange;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.RowCompareAndSet;
@@ -26,7 +28,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,9 +63,7 @@ public final class AbandonedData {
     public CompletableFuture<Map<BlobRef, Bytes>> uncommitted(BlobReservations.Reservation reservation) {
         Map<BlobRef, Bytes> found = new LinkedHashMap<>();
         return AsyncLoop.each(
-                        IntStream.range(0, reservation.ids())
-                                .mapToObj(reservation::id)
-                                .toList(),
+                        reservation.isOfPacks() ? List.<String>of() : reservation.allIds(),
                         PARALLEL,
                         id -> store.attributes()
                                 .attributes(reservation.place(), id)
@@ -96,9 +95,29 @@ public final class AbandonedData {
         return uncommitted(reservation)
                 .thenCompose(blobs ->
                         AsyncLoop.each(blobs.entrySet(), blob -> cancel(bucketId, blob.getValue(), blob.getKey())))
+                .thenCompose(x -> AsyncLoop.each(
+                        reservation.isOfPacks() ? reservation.allIds() : List.<String>of(),
+                        PARALLEL,
+                        id -> queueIfIncomplete(bucketId, new BlobAddress(reservation.place(), id))))
                 .thenCompose(x -> unlessDeleted(
                         bucketId, index(bucketId).read(Bytes.EMPTY, List.of()).thenApply(cells -> false), true))
                 .thenCompose(isDeleted -> isDeleted ? storage.journal(bucketId).remove() : CompletableFuture.allOf());
+    }
+
+    /** A pack may have arrived after its task has ended, or has been lost with a shard. */
+    private CompletableFuture<Void> queueIfIncomplete(String bucketId, BlobAddress pack) {
+        PackStore packs = new PackStore(store);
+        return packs.state(pack)
+                .thenCompose(found -> found.filter(state -> !state.isComplete()).isEmpty()
+                        ? completedFuture(true)
+                        : unlessDeleted(
+                                bucketId,
+                                index(bucketId)
+                                        .commit(PackTask.changed(pack)
+                                                .insertion()
+                                                .evenIfSealed()),
+                                false))
+                .thenCompose(stays -> stays ? CompletableFuture.allOf() : packs.remove(pack));
     }
 
     private CompletableFuture<Void> cancel(String bucketId, Bytes key, BlobRef data) {
@@ -107,12 +126,11 @@ public final class AbandonedData {
                         isDeleted ? remove(List.of(data)) : removeFenced(bucketId, key, List.of(data), false));
     }
 
-    /** Keeps an upload or a copy from committing, unless its key has a garbage entry for the data already. */
+    /** Keeps an upload or a copy from committing. */
     public CompletableFuture<Boolean> fence(String bucketId, Bytes key, BlobRef data) {
-        GarbageEntry fence = GarbageEntry.fence(data, ids.steadyNow());
-        return index(bucketId)
-                .commit(fence.addTo(new RowCompareAndSet(key).expect(fence.cell(), null))
-                        .evenIfSealed());
+        return new RepairRecords(store, bucketId)
+                .addFence(key, data, ids.steadyNow())
+                .thenCompose(fence -> index(bucketId).commit(fence.insertion().evenIfSealed()));
     }
 
     /**
@@ -173,7 +191,9 @@ public final class AbandonedData {
                                                                                         .CHANGE_INTERRUPTED,
                                                                                 version))
                                                                         .orElseGet(() -> DoubtfulObject.ofUnclaimed(
-                                                                                key, data))));
+                                                                                key,
+                                                                                SharedData.groupOf(attributes)
+                                                                                        .orElse(data)))));
                                     }));
         });
     }
@@ -221,7 +241,7 @@ public final class AbandonedData {
     /**
      * Removes unused blobs, or withdraws a reference. The attributes are read last, because a release sets them first.
      */
-    private CompletableFuture<Void> remove(List<BlobRef> data) {
+    CompletableFuture<Void> remove(List<BlobRef> data) {
         return AsyncLoop.each(
                 data,
                 blob -> blob.share() != null

@@ -1,5 +1,6 @@
 package io.spirula.rgw.storage;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.spirula.common.encoding.Bytes;
@@ -25,13 +26,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
  * One move of blobs to another placement target. Copies the stored data without decrypting it, and then switches to the
- * copies in one bucket index update, which also releases the originals. Until then, the copies have garbage collection
- * entries, so that a failed move leaks nothing. Data that versions share is copied only for the first of them.
+ * copies in one bucket index update, which also releases the originals. The ids of the copies are
+ * {@linkplain BlobReservations reserved}, so that a failed move leaks nothing. Data that versions share is copied only
+ * for the first of them.
  *
  * <p>A move fails with an {@link S3Exception} or a {@link VersionReplacedException} if its subject has changed.
  */
@@ -41,14 +42,18 @@ public final class BlobMover {
 
     private static final int PARALLEL_PARTS = 4;
 
+    private final ObjectStorage storage;
     private final ObjectDataContext store;
     private final BucketIndex index;
     private final String bucketId;
     private final Bytes key;
-    private final List<GarbageEntry> intents = new ArrayList<>();
+    private final List<Copy> made = new ArrayList<>();
+
+    private record Copy(List<BlobRef> from, BlobRef to, UncommittedData data, Runnable settle) {}
 
     /** @param index a view whose changes neither clients nor other zones learn of */
-    BlobMover(ObjectDataContext store, BucketIndex index, String bucketId, Bytes key) {
+    BlobMover(ObjectStorage storage, ObjectDataContext store, BucketIndex index, String bucketId, Bytes key) {
+        this.storage = storage;
         this.store = store;
         this.index = index;
         this.bucketId = bucketId;
@@ -104,13 +109,15 @@ public final class BlobMover {
                     .attributes()
                     .attributes(anchor.place(), anchor.id())
                     .thenCompose(attributes -> {
-                        Bytes forwarding = attributes.get(MoveForwarding.ATTRIBUTE);
-                        List<BlobRef> moved = forwarding == null
-                                ? List.of()
-                                : MoveForwarding.CODEC.fromBytes(forwarding).follow(old.blobs());
+                        Bytes stored = attributes.get(MoveForwarding.ATTRIBUTE);
+                        MoveForwarding forwarding = stored == null
+                                ? new MoveForwarding(List.of(), List.of())
+                                : MoveForwarding.CODEC.fromBytes(stored);
+                        List<BlobRef> moved = forwarding.follow(old.blobs());
                         SharedCopy shared = new SharedCopy(
                                 store,
                                 index.names(),
+                                forwarding.to(),
                                 moved.size() > 1 && version.content().blob() != null ? List.of() : moved);
                         Supplier<CompletableFuture<ObjectVersion>> copy = () ->
                                 copy(old, attributes.containsKey(SharedData.SHARED) ? List.of(anchor) : List.of());
@@ -146,24 +153,35 @@ public final class BlobMover {
                             .map(UploadedPart::blobs)
                             .filter(blobs -> BlobRef.lengthOf(blobs) > 0)
                             .toList();
+            Instant start = index.names().steadyNow();
             return move(
                     sources,
                     storageClass,
                     true,
-                    copies -> commit(old, copies, BlobMover.this::adopt).thenCompose(moved -> {
-                        var forwarding = AttributeChange.setting(
-                                MoveForwarding.ATTRIBUTE,
-                                MoveForwarding.CODEC.toBytes(new MoveForwarding(old.blobs(), copies)));
-                        return store.background()
-                                .run(
-                                        "record the move of shared data",
-                                        () -> AsyncLoop.each(
-                                                sharedAnchors,
-                                                anchor -> store.driver()
-                                                        .attributes()
-                                                        .changeAttributes(anchor.place(), anchor.id(), forwarding)))
-                                .thenApply(x -> moved);
-                    }));
+                    copies -> commit(old, copies, BlobMover.this::adopt)
+                            .thenCompose(moved -> store.background()
+                                    .run(
+                                            "record the move of shared data",
+                                            () -> AsyncLoop.each(
+                                                    sharedAnchors,
+                                                    anchor -> forward(
+                                                            anchor, new MoveForwarding(old.blobs(), copies), start)))
+                                    .thenApply(x -> moved)));
+        }
+
+        /** Others may share several blobs only when the journal has their list: see {@link BucketObjects#shareable}. */
+        private CompletableFuture<Boolean> forward(BlobAddress anchor, MoveForwarding forwarding, Instant start) {
+            return storage.journalNow(
+                            bucketId,
+                            forwarding.to().size() < 2 ? List.of() : List.of(new VersionName(key, version.name())),
+                            start)
+                    .thenCompose(x -> store.driver()
+                            .attributes()
+                            .changeAttributes(
+                                    anchor.place(),
+                                    anchor.id(),
+                                    AttributeChange.setting(
+                                            MoveForwarding.ATTRIBUTE, MoveForwarding.CODEC.toBytes(forwarding))));
         }
 
         private CompletableFuture<ObjectVersion> commit(
@@ -230,9 +248,8 @@ public final class BlobMover {
         return index.commit(change).thenAccept(S3Error.PRECONDITION_FAILED::throwUnless);
     }
 
-    /** Removes the entries of the copies with a change, which thus fails if they have been collected. */
     private void adopt(RowCompareAndSet change) {
-        intents.forEach(intent -> change.remove(intent.cell(), GarbageEntry.CODEC.toBytes(intent)));
+        made.forEach(copy -> copy.data.adopt(change));
     }
 
     /** Copies each of some lists of ranges to one new blob. */
@@ -242,53 +259,57 @@ public final class BlobMover {
             boolean areComplete,
             Function<List<BlobRef>, CompletableFuture<T>> commit) {
         String place = store.placement().place(storageClass);
-        List<BlobRef> copies = sources.stream()
-                .map(from -> BlobRef.joined(place, index.names().blob(bucketId), from))
-                .toList();
-        int width = BlobRef.lengthOf(copies) < HUGE_BYTES ? 1 : PARALLEL_PARTS;
-        return AsyncLoop.inBatches(
-                        IntStream.range(0, copies.size()).iterator(),
-                        width,
-                        i -> copy(sources.get(i), copies.get(i), areComplete))
-                .thenCompose(x -> commit.apply(copies))
+        int width = sources.stream().mapToLong(BlobRef::lengthOf).sum() < HUGE_BYTES ? 1 : PARALLEL_PARTS;
+        return AsyncLoop.each(
+                        sources,
+                        from -> storage.reservations()
+                                .reserve(bucketId, place)
+                                .thenAccept(id -> made.add(new Copy(
+                                        from,
+                                        BlobRef.joined(place, id.id(), from),
+                                        new UncommittedData(id.id(), id.deadline(), index.names()),
+                                        id.settle()))))
+                .thenCompose(x -> AsyncLoop.inBatches(made.iterator(), width, copy -> write(copy, areComplete)))
+                .thenCompose(x -> commit.apply(made.stream().map(Copy::to).toList()))
+                .thenApply(result -> {
+                    made.forEach(copy -> copy.settle.run());
+                    return result;
+                })
                 .exceptionallyCompose(this::withdraw);
     }
 
-    /** Makes the copies due for collection, unless a write whose outcome is unknown may still add to them. */
+    /** Removes the copies, unless they may be committed, or a write whose outcome is unknown may still add to them. */
     private <T> CompletableFuture<T> withdraw(Throwable error) {
         Throwable cause = Futures.cause(error);
-        List<GarbageEntry> settled = cause instanceof S3Exception
+        boolean isSettled = !made.isEmpty()
+                && (cause instanceof S3Exception
                         || cause instanceof StoreException.Full
-                        || cause instanceof StoreException.Damaged
-                ? intents
-                : List.of();
+                        || cause instanceof StoreException.Damaged);
         return store.background()
                 .run(
                         "remove the copies of a failed move",
-                        () -> AsyncLoop.each(
-                                settled,
-                                intent -> index.table()
-                                        .commit(new GarbageEntry(Instant.EPOCH, intent.blobs(), GarbageEntry.REPAIR)
-                                                .addTo(new RowCompareAndSet(key)
-                                                        .expect(intent.cell(), GarbageEntry.CODEC.toBytes(intent))
-                                                        .evenIfSealed()))))
-                .thenCompose(x -> CompletableFuture.failedFuture(cause));
+                        () -> (isSettled
+                                        ? made.getFirst().data.isRefused(cause, index.table(), key)
+                                        : completedFuture(false))
+                                .thenCompose(isRefused -> AsyncLoop.each(
+                                        isRefused ? made : List.<Copy>of(),
+                                        copy -> storage.garbageCollector()
+                                                .abandoned()
+                                                .remove(List.of(copy.to))
+                                                .thenRun(copy.settle))))
+                .thenCompose(x -> failedFuture(cause));
     }
 
-    private CompletableFuture<Void> copy(List<BlobRef> from, BlobRef to, boolean isComplete) {
-        GarbageEntry intent =
-                new GarbageEntry(index.names().steadyNow().plus(GarbageEntry.LONGEST_UPLOAD), List.of(to), "");
-        intents.add(intent);
+    private CompletableFuture<Void> write(Copy copy, boolean isComplete) {
+        BlobRef to = copy.to;
         Iterable<Long> pieces = () -> LongStream.range(0, to.pieces()).iterator();
-        return index.table()
-                .commit(intent.addTo(new RowCompareAndSet(key)))
-                .thenCompose(x -> AsyncLoop.each(
-                        pieces,
-                        piece -> read(BlobRef.slice(from, piece * to.pieceBytes(), to.pieceBytes()), isComplete)
-                                .thenCompose(data -> data.isEmpty()
-                                        ? CompletableFuture.allOf()
-                                        : to.owner(bucketId, key)
-                                                .write(store.driver(), to.address(), piece, data, Map.of()))));
+        return AsyncLoop.each(pieces, piece -> {
+            copy.data.checkDeadline();
+            return read(BlobRef.slice(copy.from, piece * to.pieceBytes(), to.pieceBytes()), isComplete)
+                    .thenCompose(data -> data.isEmpty()
+                            ? CompletableFuture.allOf()
+                            : to.owner(bucketId, key).write(store.driver(), to.address(), piece, data, Map.of()));
+        });
     }
 
     private CompletableFuture<Bytes> read(List<BlobRef> ranges, boolean isComplete) {

@@ -3,8 +3,8 @@ package io.spirula.rgw.storage;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.backtrace.BlobOwner;
+import io.spirula.rgw.pack.PackSlot;
 import io.spirula.rgw.store.BlobTable;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.GatewayStore;
@@ -13,26 +13,26 @@ import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.BackgroundTasks;
-import io.spirula.rgw.stream.DeferredFailure;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
- * Hands out the ids of uploaded blobs from ranges that are stored first, so that the data of an upload that never
+ * Hands out the ids of blobs and packs from ranges that are stored first, so that the data of a write that never
  * commits is found without a listing of its pool. One commit reserves the ids of many uploads. The reservation is
- * removed when all of them have ended; otherwise {@link AbandonedData} examines its ids a day later. Each reactor has
- * its own instance.
+ * removed when all of them have ended; otherwise {@link AbandonedData} examines its ids a day later, and once more for
+ * the writes of a paused gateway. Each reactor has its own instance.
  */
 public final class BlobReservations {
     private static final int IDS = 256;
+    private static final int PACK_IDS = 16;
 
     /** The time for which a reservation hands out ids. */
     private static final Duration OPEN = Duration.ofHours(1);
@@ -45,18 +45,32 @@ public final class BlobReservations {
      * A stored reservation.
      *
      * @param due the time from which none of its uploads can commit
+     * @param isExamined whether garbage collection has examined it once, and has put off {@code due}
      */
-    public record Reservation(String name, String bucketId, String place, int ids, Instant due) {
+    public record Reservation(
+            String name, String bucketId, String place, boolean isOfPacks, int ids, Instant due, boolean isExamined) {
         public static Reservation of(Table.Entry entry) {
             return new Decoder(entry.value())
                     .struct(
                             1,
-                            (in, version) ->
-                                    new Reservation(entry.row().utf8(), in.string(), in.string(), in.i32(), in.time()));
+                            (in, version) -> new Reservation(
+                                    entry.row().utf8(),
+                                    in.string(),
+                                    in.string(),
+                                    in.bool(),
+                                    in.i32(),
+                                    in.time(),
+                                    in.bool()));
         }
 
         public String id(int number) {
-            return BlobOwner.idPrefix(bucketId) + name + HexFormat.of().toHexDigits(number);
+            return isOfPacks
+                    ? PackSlot.newPackId(bucketId, Integer.toHexString(number) + name)
+                    : BlobOwner.idPrefix(bucketId) + name + HexFormat.of().toHexDigits(number);
+        }
+
+        List<String> allIds() {
+            return IntStream.range(0, ids).mapToObj(this::id).toList();
         }
 
         RowCompareAndSet insertion() {
@@ -69,8 +83,10 @@ public final class BlobReservations {
                                             1,
                                             out -> out.string(bucketId)
                                                     .string(place)
+                                                    .bool(isOfPacks)
                                                     .u32(ids)
-                                                    .time(due))
+                                                    .time(due)
+                                                    .bool(isExamined))
                                     .toBytes());
         }
 
@@ -85,7 +101,7 @@ public final class BlobReservations {
      * @param deadline the time from which the upload must not commit
      * @param settle must run once if the blob is known to be committed or removed
      */
-    record ReservedId(String id, Instant deadline, Runnable settle) {}
+    public record ReservedId(String id, Instant deadline, Runnable settle) {}
 
     private final class OpenRange {
         final Reservation reservation;
@@ -121,8 +137,8 @@ public final class BlobReservations {
     private final BackgroundTasks background;
     private final Consumer<String> onReservation;
 
-    /** The ranges that have ids left, by bucket and placement target, oldest first. */
-    private final SequencedMap<List<String>, OpenRange> open = new LinkedHashMap<>();
+    /** The ranges that have ids left, by bucket, placement target and kind, oldest first. */
+    private final SequencedMap<List<Object>, OpenRange> open = new LinkedHashMap<>();
 
     /** @param onReservation gets the id of each bucket for which a range is reserved */
     BlobReservations(GatewayStore store, IdGenerator ids, BackgroundTasks background, Consumer<String> onReservation) {
@@ -133,7 +149,15 @@ public final class BlobReservations {
     }
 
     /** Returns a new id once its reservation is durable. */
-    synchronized CompletableFuture<ReservedId> reserve(String bucketId, String place) {
+    CompletableFuture<ReservedId> reserve(String bucketId, String place) {
+        return reserve(bucketId, place, false);
+    }
+
+    public CompletableFuture<ReservedId> reservePack(String bucketId, String place) {
+        return reserve(bucketId, place, true);
+    }
+
+    private synchronized CompletableFuture<ReservedId> reserve(String bucketId, String place, boolean isPack) {
         Instant now = ids.steadyNow();
         while (!open.isEmpty()
                 && (open.size() > MAX_OPEN
@@ -144,16 +168,16 @@ public final class BlobReservations {
                                 .isBefore(now.plus(GarbageEntry.LONGEST_UPLOAD)))) {
             open.pollFirstEntry().getValue().close();
         }
-        List<String> key = List.of(bucketId, place);
+        List<Object> key = List.of(bucketId, place, isPack);
         OpenRange range = open.get(key);
         if (range == null || range.stored.isCompletedExceptionally()) {
-            range = new OpenRange(reservation(bucketId, place, IDS));
+            range = new OpenRange(reservation(bucketId, place, isPack, isPack ? PACK_IDS : IDS));
             open.putLast(key, range);
             onReservation.accept(bucketId);
         }
         ReservedId id = new ReservedId(
                 range.reservation.id(range.used++), now.plus(GarbageEntry.LONGEST_UPLOAD), range::settle);
-        if (range.used == IDS) {
+        if (range.used == range.reservation.ids) {
             open.remove(key);
             range.close();
         }
@@ -162,16 +186,18 @@ public final class BlobReservations {
 
     /** Stores a reservation without ids, which makes garbage collection look for the journal of a deleted bucket. */
     CompletableFuture<Boolean> note(String bucketId) {
-        return table.commit(reservation(bucketId, "STANDARD", 0).insertion());
+        return table.commit(reservation(bucketId, "STANDARD", false, 0).insertion());
     }
 
-    private Reservation reservation(String bucketId, String place, int count) {
+    private Reservation reservation(String bucketId, String place, boolean isOfPacks, int count) {
         return new Reservation(
                 ids.unique().substring(0, NAME_DIGITS),
                 bucketId,
                 place,
+                isOfPacks,
                 count,
-                ids.steadyNow().plus(OPEN).plus(GarbageEntry.LONGEST_UPLOAD));
+                ids.steadyNow().plus(OPEN).plus(GarbageEntry.LONGEST_UPLOAD),
+                false);
     }
 
     /** Returns whether the upload of a blob may still be running, as far as the reservations tell. */
@@ -186,17 +212,25 @@ public final class BlobReservations {
      * end.
      */
     public CompletableFuture<Void> each(Function<Reservation, CompletableFuture<?>> visitor) {
-        DeferredFailure failure = new DeferredFailure();
-        return failure.after(AsyncLoop.follow(
+        return table.each(
                 ScanPosition.start(TableSection.RESERVATION),
-                from -> table.scan(from, 1000)
-                        .thenCompose(page -> AsyncLoop.each(
-                                        page.entries(),
-                                        entry -> failure.run(() -> visitor.apply(Reservation.of(entry))))
-                                .thenApply(x -> Optional.ofNullable(from.after(page))))));
+                entry -> true,
+                entry -> visitor.apply(Reservation.of(entry)));
     }
 
-    CompletableFuture<Boolean> remove(Reservation reservation) {
-        return table.commit(reservation.removal());
+    /** Records that a due reservation has been examined. The second time, that removes it. */
+    CompletableFuture<Boolean> markExamined(Reservation old) {
+        return table.commit(
+                old.isExamined
+                        ? old.removal()
+                        : new Reservation(
+                                        old.name,
+                                        old.bucketId,
+                                        old.place,
+                                        old.isOfPacks,
+                                        old.ids,
+                                        old.due.plus(GarbageEntry.FENCE),
+                                        true)
+                                .insertion());
     }
 }

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.PooledBuffer;
+import io.spirula.common.env.Futures;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.ByteAccumulator;
 import io.spirula.common.stream.ByteSource;
@@ -17,6 +18,7 @@ import io.spirula.rgw.crypt.StreamEncryptor;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.store.AttributeChange;
 import io.spirula.rgw.store.BlobStore;
+import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.BufferRetention;
 import io.spirula.rgw.stream.WorkerPool;
 import java.util.ArrayDeque;
@@ -287,7 +289,10 @@ final class BlobWriter {
             return isDurable ? removed : CompletableFuture.allOf();
         }
 
-        /** Removes the blob, unless a rebuild of the index has made an object of its record. */
+        /**
+         * Removes the blob, unless a repair has made an object of its record. If a piece may still arrive, the first
+         * one stays for garbage collection.
+         */
         private CompletableFuture<Boolean> remove() {
             var claim = new AttributeChange(
                     Map.of(Backtrace.KEPT, Bytes.EMPTY, SharedData.SHARED, Bytes.EMPTY),
@@ -296,9 +301,13 @@ final class BlobWriter {
             return (hasRecord
                             ? store.driver().attributes().changeAttributes(place, planned.id(), claim)
                             : completedFuture(true))
-                    .thenCompose(held -> held && pieces > 0
-                            ? SharedData.removeUnused(store.driver(), ref())
-                            : completedFuture(held));
+                    .thenCompose(held -> !held || pieces == 0
+                            ? completedFuture(held)
+                            : hasFailedWrite && pieces > 1
+                                    ? store.blobs(place)
+                                            .remove(planned.id(), 1, pieces)
+                                            .thenApply(x -> false)
+                                    : SharedData.removeUnused(store.driver(), ref()));
         }
     }
 
@@ -350,7 +359,7 @@ final class BlobWriter {
         writing++;
         writes.add(write.whenComplete((x, error) -> {
             writing--;
-            hasFailedWrite |= error != null;
+            hasFailedWrite |= error != null && !(Futures.cause(error) instanceof StoreException.Full);
             memory.borrow(Math.max(0, writing - 1));
         }));
     }

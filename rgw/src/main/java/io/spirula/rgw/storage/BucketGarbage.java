@@ -132,11 +132,9 @@ final class BucketGarbage {
                         TableSection.PACK_NOTE,
                         entry -> AsyncLoop.each(
                                 PackTask.packOfNote(entry).stream().toList(), packs()::remove)))
-                .thenCompose(x -> each(TableSection.PACK_QUEUE, entry -> {
-                    PackTask task = PackTask.of(entry);
-                    waiting += task.mayAppearAfter(due) ? 1 : 0;
-                    return packs().remove(task.pack());
-                }));
+                .thenCompose(x -> each(
+                        TableSection.PACK_QUEUE,
+                        entry -> packs().remove(PackTask.of(entry).pack())));
     }
 
     private PackStore packs() {
@@ -311,7 +309,7 @@ final class BucketGarbage {
     }
 
     /**
-     * Removes the data of a fence, a move or a transfer. First rewrites the entry, which makes a commit fail that
+     * Removes the data of a fence, an upload or a transfer. First rewrites the entry, which makes a commit fail that
      * expects it. The entry stays until it is due, because its gateway may still be writing.
      */
     private CompletableFuture<?> cancel(Listed listed, boolean isDeleted) {

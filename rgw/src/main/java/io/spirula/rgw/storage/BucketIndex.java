@@ -218,21 +218,18 @@ record BucketIndex(
     /** Returns whether a commit has taken effect although it seemed to fail, as after the loss of its reply. */
     private CompletableFuture<Boolean> wasApplied(Bytes key, ObjectVersion sent, UncommittedData data) {
         CellAddress older = BucketIndexEntry.older(sent.order());
-        return table.read(key, List.of(BucketIndexEntry.CELL, older, data.fence()))
-                .thenApply(cells -> {
-                    BucketIndexEntry row = BucketIndexEntry.of(stored(cells));
-                    boolean isCurrent = row != null
-                            && (!sent.isImported() && row.current().order().equals(sent.order())
-                                    || sent.content().blob() != null
-                                            && row.current().content().equals(sent.content()));
-                    boolean wasApplied = isCurrent
-                            || !sent.isImported() && cells.containsKey(older)
-                            || data.wasReleased(cells.get(data.fence()));
-                    if (wasApplied && sent.hasLock()) {
-                        throw new StoreException("a locked version has been committed, but may not be journaled yet");
-                    }
-                    return wasApplied;
-                });
+        return table.read(key, data.withOwnCells(BucketIndexEntry.CELL, older)).thenApply(cells -> {
+            BucketIndexEntry row = BucketIndexEntry.of(stored(cells));
+            boolean isCurrent = row != null
+                    && (!sent.isImported() && row.current().order().equals(sent.order())
+                            || sent.content().blob() != null
+                                    && row.current().content().equals(sent.content()));
+            boolean wasApplied = isCurrent || !sent.isImported() && cells.containsKey(older) || data.wasReleased(cells);
+            if (wasApplied && sent.hasLock()) {
+                throw new StoreException("a locked version has been committed, but may not be journaled yet");
+            }
+            return wasApplied;
+        });
     }
 
     /**

@@ -6,14 +6,12 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
-import io.spirula.rgw.backtrace.Backtrace;
 import io.spirula.rgw.journal.DamagedJournalException;
 import io.spirula.rgw.journal.JournalCompaction;
 import io.spirula.rgw.journal.JournalEntry;
 import io.spirula.rgw.journal.JournalReader;
 import io.spirula.rgw.journal.PoolJournal;
-import io.spirula.rgw.store.BlobTable;
-import io.spirula.rgw.store.CellAddress;
+import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.ScanPosition;
@@ -47,9 +45,6 @@ public record BucketJournal(
 
     private static final int BATCH_BYTES = 512 << 10;
 
-    /** The cell of the {@link BlobTable} that says that a bucket has had a checkpoint. */
-    private static final CellAddress CHECKPOINTED = new CellAddress(TableSection.SETTING);
-
     /** The kind and the name of the bucket's document that says that its index has lost entries. */
     private static final String INDEX = "index";
 
@@ -75,7 +70,17 @@ public record BucketJournal(
     }
 
     private PoolJournal in(String place) {
-        return new PoolJournal(store, place, bucketId, ids.clock(), ids.random());
+        return new PoolJournal(
+                store,
+                place,
+                bucketId,
+                ids.clock(),
+                ids.random(),
+                (run, pieces) -> records()
+                        .addFence(
+                                Bytes.EMPTY,
+                                new BlobRef(place, run, pieces * BlobStore.PIECE_BYTES, BlobStore.PIECE_BYTES),
+                                ids.steadyNow()));
     }
 
     /** Returns the journal that gets the appends. It is in the pool of the storage class STANDARD. */
@@ -250,16 +255,11 @@ public record BucketJournal(
                 .thenCompose(isWritten -> AsyncLoop.each(
                                 isWritten ? others.entrySet() : Set.of(),
                                 other -> other.getKey().remove(other.getValue()))
-                        .thenCompose(x -> isWritten
-                                ? new BlobTable(store)
-                                        .commit(new RowCompareAndSet(Bytes.of(bucketId))
-                                                .put(CHECKPOINTED, Backtrace.SET))
-                                : completedFuture(false)));
+                        .thenCompose(x -> isWritten ? records().addCheckpoint() : completedFuture(false)));
     }
 
-    /** Returns whether the bucket has ever had a checkpoint, even if its journal is lost. */
-    public CompletableFuture<Boolean> hasHadCheckpoint() {
-        return new BlobTable(store).find(Bytes.of(bucketId), CHECKPOINTED).thenApply(value -> !value.isEmpty());
+    public RepairRecords records() {
+        return new RepairRecords(store, bucketId);
     }
 
     /** Tells all gateways that the index has lost entries, or ends that report. */
@@ -315,10 +315,6 @@ public record BucketJournal(
                                 .exceptionallyCompose(FutureFailures.on(
                                         DamagedJournalException.class,
                                         () -> journal.discardIfDamaged().thenAccept(x -> {}))))
-                .thenCompose(x -> hasHadCheckpoint())
-                .thenCompose(isListed -> isListed
-                        ? new BlobTable(store).commit(new RowCompareAndSet(Bytes.of(bucketId)).remove(CHECKPOINTED))
-                        : completedFuture(false))
-                .thenAccept(x -> {});
+                .thenCompose(x -> records().remove());
     }
 }

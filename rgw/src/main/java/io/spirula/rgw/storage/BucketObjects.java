@@ -163,7 +163,7 @@ public final class BucketObjects {
             Consumer<@Nullable ObjectVersion> condition,
             boolean yields) {
         ObjectVersion original = source.version();
-        SharedCopy shared = share(SharedData.withShares(source.blobs()));
+        SharedCopy shared = share(source, SharedData.withShares(source.blobs()));
         return ifShared(
                 shared,
                 draft.storageClass(),
@@ -198,6 +198,19 @@ public final class BucketObjects {
         return index.recorded(key, version);
     }
 
+    /**
+     * Returns a version like {@link #recorded}, for a copy that shares its data. The journal then has the list of its
+     * blobs, without which an older shard would take them for those of an unfinished upload.
+     */
+    public CompletableFuture<RecordedVersion> shareable(Bytes key, ObjectVersion version) {
+        Instant start = index.names().steadyNow();
+        return recorded(key, version)
+                .thenCompose(source -> source.blobs().size() < 2
+                        ? completedFuture(source)
+                        : storage.journalNow(bucket.id(), List.of(new VersionName(key, version.name())), start)
+                                .thenApply(x -> source));
+    }
+
     /** Waits until no rebuild of the index can undo the present state of a version. */
     public CompletableFuture<Void> journalNow(Bytes key, ObjectVersion version) {
         return storage.journalNow(bucket.id(), List.of(new VersionName(key, version.name())));
@@ -207,8 +220,8 @@ public final class BucketObjects {
         return store.workers();
     }
 
-    SharedCopy share(List<BlobRef> ranges) {
-        return new SharedCopy(store, index.names(), ranges);
+    SharedCopy share(RecordedVersion source, List<BlobRef> ranges) {
+        return new SharedCopy(store, index.names(), source.blobs(), ranges);
     }
 
     <T> CompletableFuture<Optional<T>> ifShared(
@@ -509,7 +522,7 @@ public final class BucketObjects {
 
     /** Returns a mover for one move of blobs that belong to a key. */
     public BlobMover mover(Bytes key) {
-        return new BlobMover(store, storage.unobservedIndex(bucket), bucket.id(), key);
+        return new BlobMover(storage, store, storage.unobservedIndex(bucket), bucket.id(), key);
     }
 
     public CompletableFuture<ObjectListing> list(ObjectListing.Query range) {

@@ -71,17 +71,6 @@ public record GarbageCollector(ObjectStorage storage, BucketRegistry buckets, Id
                 .collectSlots();
     }
 
-    /** Passes the entries of all buckets to a visitor, as far as their shards can be read. */
-    public CompletableFuture<Void> eachEntry(Function<GarbageEntry, CompletableFuture<?>> visitor) {
-        Function<Bucket, CompletableFuture<?>> scan = bucket -> new IntactShardScan(storage.store(), bucket.table())
-                .eachPage(
-                        TableSection.GARBAGE,
-                        PAGE,
-                        page -> AsyncLoop.each(
-                                page, CONCURRENT, entry -> visitor.apply(GarbageEntry.CODEC.fromBytes(entry.value()))));
-        return buckets.each(scan).thenCompose(x -> buckets.eachDeleted(scan));
-    }
-
     /** Returns the means to decide about the data of uploads that have not ended. */
     public AbandonedData abandoned() {
         return new AbandonedData(storage, buckets, ids);
@@ -99,6 +88,8 @@ public record GarbageCollector(ObjectStorage storage, BucketRegistry buckets, Id
         DeferredFailure failure = new DeferredFailure();
         return failure.after(failure.run(() ->
                                 storage.reservations().each(reservation -> cancelIfDue(reservation, due, abandoned)))
+                        .thenCompose(
+                                x -> failure.run(() -> RepairRecords.expireFences(storage.store(), ids.steadyNow())))
                         .thenCompose(x -> failure.run(
                                 () -> buckets.each(bucket -> collect(bucket, tables.apply(bucket), due, abandoned)
                                         .thenAccept(count))))
@@ -120,8 +111,8 @@ public record GarbageCollector(ObjectStorage storage, BucketRegistry buckets, Id
                 ? completedFuture(false)
                 : abandoned
                         .cancel(reservation)
-                        .thenCompose(
-                                x -> hasEnded ? storage.reservations().remove(reservation) : completedFuture(false));
+                        .thenCompose(x ->
+                                hasEnded ? storage.reservations().markExamined(reservation) : completedFuture(false));
     }
 
     private CompletableFuture<Result> collect(Bucket bucket, Table table, Instant due, AbandonedData abandoned) {

@@ -11,8 +11,8 @@ import java.util.List;
 
 /**
  * A garbage collection entry: blobs that a key no longer needs, and the time from which they may be removed. Reads in
- * flight may need them until then. Its column is the {@linkplain BlobRef#hold hold} of its first blob. An upload
- * commits only while its own column is free, so an entry also fences the upload of its blob.
+ * flight may need them until then. Its column is the {@linkplain BlobRef#hold hold} of its first blob. A
+ * {@linkplain #fence fence} has a column of its own, because it must outlast the data.
  *
  * @param received the number of pieces that another zone has sent, if it is writing these blobs; otherwise -1
  * @param source the {@linkplain ObjectVersion#name name} of the version that had the blobs, or {@link #PARTS}; empty if
@@ -28,11 +28,13 @@ public record GarbageEntry(Instant due, List<BlobRef> blobs, long received, Stri
     /** The start of the column of a transfer from another zone. */
     public static final String TRANSFER = "transfer-";
 
+    private static final String FENCE_COLUMN = "fence-";
+
     /** The time after which an upload, a copy or a move can no longer commit. */
     static final Duration LONGEST_UPLOAD = Duration.ofDays(1);
 
     /** The time for which a fence stays. It leaves a day for a commit that a paused gateway was about to send. */
-    private static final Duration FENCE = Duration.ofDays(3);
+    static final Duration FENCE = Duration.ofDays(3);
 
     /** Release 0.2 must not read the entries, because it would remove shared blobs. */
     public static final Codec<GarbageEntry> CODEC = Codec.struct(
@@ -50,8 +52,12 @@ public record GarbageEntry(Instant due, List<BlobRef> blobs, long received, Stri
     }
 
     /** Returns the entry that keeps the upload or the copy of some data from committing. */
-    public static GarbageEntry fence(BlobRef data, Instant now) {
+    static GarbageEntry fence(BlobRef data, Instant now) {
         return new GarbageEntry(now.plus(FENCE), List.of(data), "");
+    }
+
+    static CellAddress fenceCell(String hold) {
+        return cell(FENCE_COLUMN + hold);
     }
 
     public static CellAddress cell(String name) {
@@ -73,11 +79,13 @@ public record GarbageEntry(Instant due, List<BlobRef> blobs, long received, Stri
     }
 
     /**
-     * Returns whether this entry, stored in a cell, belongs to an upload, a move or a transfer, and not to deleted
-     * data.
+     * Returns whether this entry, stored in a cell, is a fence, a transfer, or an upload of an older release, and not
+     * deleted data.
      */
     public boolean isOfUpload(CellAddress cell) {
         return source.isEmpty()
-                && (cell.column().startsWith(Bytes.of(TRANSFER)) || blobs.size() == 1 && cell.equals(cell()));
+                && (cell.column().startsWith(Bytes.of(TRANSFER))
+                        || cell.column().startsWith(Bytes.of(FENCE_COLUMN))
+                        || blobs.size() == 1 && cell.equals(cell()));
     }
 }

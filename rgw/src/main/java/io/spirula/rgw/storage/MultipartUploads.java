@@ -195,7 +195,7 @@ public final class MultipartUploads {
                 || ranges.size() > Math.max(2, RANGES_OF_FIRST_PART / number)) {
             return completedFuture(Optional.empty());
         }
-        SharedCopy shared = objects.share(ranges);
+        SharedCopy shared = objects.share(source, ranges);
         return objects.ifShared(
                 shared,
                 upload.storageClass(),
@@ -227,10 +227,10 @@ public final class MultipartUploads {
             Bytes key, MultipartUpload upload, UploadedPart part, UncommittedData data) {
         CellAddress cell = partCell(upload.id(), part.number());
         Bytes value = UploadedPart.CODEC.toBytes(part);
-        return BucketIndex.repeat(attempt -> table.read(key, List.of(cell, cell(upload.id()), data.fence()))
+        return BucketIndex.repeat(attempt -> table.read(key, data.withOwnCells(cell, cell(upload.id())))
                 .thenCompose(cells -> {
                     Bytes replaced = cells.get(cell);
-                    if (Objects.equals(value, replaced) || data.wasReleased(cells.get(data.fence()))) {
+                    if (Objects.equals(value, replaced) || data.wasReleased(cells)) {
                         return completedFuture(
                                 AttemptOutcome.done(part)); // An earlier attempt has only seemed to fail.
                     }

@@ -195,6 +195,12 @@ public final class ObjectStorage {
                 .orElseGet(CompletableFuture::allOf);
     }
 
+    /** Journals the present states of some versions within a few seconds. */
+    public void journalSoon(String bucketId, List<VersionName> versions) {
+        backlog.ifPresent(
+                journal -> versions.forEach(name -> journal.add(bucketId, new BucketJournal.Update(name, null))));
+    }
+
     /** Journals the changes that wait in this gateway. */
     public CompletableFuture<Void> drainBacklog() {
         return backlog.map(JournalBacklog::drain).orElseGet(CompletableFuture::allOf);

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -39,8 +40,17 @@ final class SharedCopy {
     /** The ranges with the holds of the source. */
     private final List<BlobRef> source;
 
-    /** @param source some of the ranges that {@link SharedData#withShares} has returned for a version */
-    SharedCopy(ObjectDataContext context, IdGenerator ids, List<BlobRef> source) {
+    /** The blobs that were written for the source. */
+    private final List<BlobRef> group;
+
+    /**
+     * @param whole the blobs of a version
+     * @param source some of the ranges that {@link SharedData#withShares} has returned for them
+     */
+    SharedCopy(ObjectDataContext context, IdGenerator ids, List<BlobRef> whole, List<BlobRef> source) {
+        group = whole.stream()
+                .filter(blob -> blob.share() == null && blob.length() > 0)
+                .toList();
         this.store = context.driver();
         this.background = context.background();
         this.ids = ids;
@@ -85,18 +95,28 @@ final class SharedCopy {
             @Nullable RecordedVersion copy,
             Function<UncommittedData, CompletableFuture<T>> use) {
         Instant now = ids.steadyNow();
-        Bytes recorded = copy == null || store.repair().isEmpty() ? Bytes.EMPTY : RecordedVersion.CODEC.toBytes(copy);
+        boolean isRepairable = store.repair().isPresent();
+        Bytes recorded = copy == null || !isRepairable ? Bytes.EMPTY : RecordedVersion.CODEC.toBytes(copy);
+        List<BlobRef> ranges = copy == null && isRepairable ? blobs() : List.of();
         UncommittedData data = new UncommittedData(name, now.plus(GarbageEntry.LONGEST_UPLOAD), ids);
         Map<BlobAddress, Bytes> added = new LinkedHashMap<>();
-        return AsyncLoop.each(SharedData.byAnchor(source).entrySet(), group -> {
+        return AsyncLoop.each(SharedData.byAnchor(source).entrySet(), ofAnchor -> {
+                    BlobAddress anchor = ofAnchor.getKey();
                     Bytes reference = new SharedReference(
-                                    name, bucketId, key, now, SharedReference.piecesOf(group.getValue()), recorded)
+                                    name,
+                                    bucketId,
+                                    key,
+                                    now,
+                                    SharedReference.piecesOf(ofAnchor.getValue()),
+                                    recorded,
+                                    ranges)
                             .toBytes();
-                    added.put(group.getKey(), reference);
-                    return add(
-                            group.getKey(),
-                            requireNonNull(group.getValue().getFirst().share()).reference(),
-                            reference);
+                    added.put(anchor, reference);
+                    return (isRepairable
+                                    ? new RepairRecords(store, bucketId).addSource(anchor.id())
+                                    : completedFuture(false))
+                            .thenCompose(x ->
+                                    add(anchor, ofAnchor.getValue().getFirst().hold(), reference));
                 })
                 .thenCompose(x -> use.apply(data))
                 .exceptionallyCompose(error -> background
@@ -109,23 +129,28 @@ final class SharedCopy {
                         .thenCompose(x -> failedFuture(error)));
     }
 
-    /** Adds the reference while the source still has its own, so that no data is shared that is being removed. */
+    /**
+     * Adds the reference while the source still has its own, so that no data is shared that is being removed. A repair
+     * that has not found the list of a group keeps its blobs one by one, so they must not be shared afterwards.
+     */
     private CompletableFuture<Void> add(BlobAddress anchor, String ofSource, Bytes reference) {
         BlobAttributes attributes = store.attributes();
         CompletableFuture<Map<String, Bytes>> expected = ofSource.equals(SharedData.OWNER)
-                ? completedFuture(Map.of(SharedData.RELEASED, Bytes.EMPTY))
+                ? completedFuture(
+                        group.size() > 1
+                                ? Map.of(SharedData.RELEASED, Bytes.EMPTY, Backtrace.KEPT, Bytes.EMPTY)
+                                : Map.of(SharedData.RELEASED, Bytes.EMPTY))
                 : attributes
                         .attributes(anchor.place(), anchor.id())
                         .thenApply(found -> Map.of(
                                 SharedReference.attribute(ofSource),
                                 found.getOrDefault(SharedReference.attribute(ofSource), Backtrace.SET)));
+        Map<String, Bytes> values = new TreeMap<>(Map.of(SharedReference.attribute(name), reference));
+        if (ofSource.equals(SharedData.OWNER)) {
+            values.put(SharedData.SHARED, SharedData.listOf(group));
+        }
         return expected.thenCompose(holds -> attributes.changeAttributes(
-                        anchor.place(),
-                        anchor.id(),
-                        new AttributeChange(
-                                holds,
-                                Map.of(SharedData.SHARED, Backtrace.SET, SharedReference.attribute(name), reference),
-                                List.of())))
+                        anchor.place(), anchor.id(), new AttributeChange(holds, values, List.of())))
                 .thenAccept(held -> {
                     if (!held) {
                         throw new VersionReplacedException();

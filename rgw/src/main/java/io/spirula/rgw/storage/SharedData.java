@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.backtrace.Backtrace;
 import io.spirula.rgw.backtrace.BlobAddress;
@@ -35,7 +37,7 @@ import java.util.stream.Collectors;
  * </ol>
  */
 public record SharedData(GatewayStore store, AbandonedData abandoned) {
-    /** The attribute of an anchor that has had a reference. */
+    /** The attribute of an anchor that has had a reference. It lists the group, which the index may lose. */
     public static final String SHARED = "rgw.shared";
 
     /** The attribute of a blob that only copies hold. */
@@ -71,6 +73,16 @@ public record SharedData(GatewayStore store, AbandonedData abandoned) {
         byId.forEach(
                 (anchor, group) -> groups.put(new BlobAddress(group.getFirst().place(), anchor), group));
         return groups;
+    }
+
+    /** Returns the value of {@link #SHARED} for the anchor of a version's own blobs. */
+    static Bytes listOf(List<BlobRef> group) {
+        return new Encoder().list(group, BlobRef.CODEC::encode).toBytes();
+    }
+
+    /** Returns the group of an anchor that has had a reference. */
+    public static Optional<List<BlobRef>> groupOf(Map<String, Bytes> attributes) {
+        return Optional.ofNullable(attributes.get(SHARED)).map(list -> new Decoder(list).list(BlobRef.CODEC::decode));
     }
 
     /** Returns the anchors of all blobs of a version. */
@@ -112,9 +124,19 @@ public record SharedData(GatewayStore store, AbandonedData abandoned) {
                         : store.attributes()
                                 .changeAttributes(anchor.place(), anchor.id(), change)
                                 .thenCompose(x -> attributes(anchor))
-                                .thenCompose(others -> others.containsKey(SHARED) != others.containsKey(RELEASED)
+                                .thenCompose(others -> !others.isEmpty()
+                                                && !(others.containsKey(SHARED) && others.containsKey(RELEASED))
                                         ? completedFuture(true)
                                         : leave(anchor, group, SharedReference.in(others))));
+    }
+
+    /**
+     * Completes the releases of a group whose owner has released it, because their garbage entries may be lost.
+     *
+     * @param others the references that can be settled
+     */
+    public CompletableFuture<Boolean> sweep(List<BlobRef> group, List<SharedReference> others) {
+        return leave(group.getFirst().address(), withShares(group), others);
     }
 
     /** Leaves pieces to the copies that need them, and removes the rest. */
@@ -182,13 +204,10 @@ public record SharedData(GatewayStore store, AbandonedData abandoned) {
         if (!isNeeded) {
             return removeFirstPiece(blob.address(), Map.of());
         }
-        return blob.hold().equals(OWNER) ? markReleased(store, blob) : completedFuture(false);
-    }
-
-    /** Records that only copies hold a blob. */
-    public static CompletableFuture<Boolean> markReleased(GatewayStore store, BlobRef blob) {
-        return store.attributes()
-                .changeAttributes(blob.place(), blob.id(), AttributeChange.setting(RELEASED, Backtrace.SET));
+        return blob.hold().equals(OWNER)
+                ? store.attributes()
+                        .changeAttributes(blob.place(), blob.id(), AttributeChange.setting(RELEASED, Backtrace.SET))
+                : completedFuture(false);
     }
 
     private CompletableFuture<Map<String, Bytes>> attributes(BlobAddress blob) {

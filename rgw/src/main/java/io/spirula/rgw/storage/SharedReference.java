@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.rgw.backtrace.Backtrace;
 import io.spirula.rgw.backtrace.BlobAddress;
 import io.spirula.rgw.store.AttributeChange;
 import io.spirula.rgw.store.BlobStore;
@@ -21,9 +20,16 @@ import java.util.TreeMap;
  *
  * @param pieces the ends of the ranges of pieces that the copy needs, by their starts; see {@link BlobRef.Share}
  * @param copy the encoded {@link RecordedVersion} that was about to be committed; empty for a part or a move
+ * @param ranges the data of a part or a move, on all its anchors
  */
 public record SharedReference(
-        String name, String bucketId, Bytes key, Instant time, NavigableMap<Long, Long> pieces, Bytes copy) {
+        String name,
+        String bucketId,
+        Bytes key,
+        Instant time,
+        NavigableMap<Long, Long> pieces,
+        Bytes copy,
+        List<BlobRef> ranges) {
     private static final String PREFIX = "rgw.ref.";
 
     /** Returns the references among the attributes of a blob. */
@@ -49,7 +55,8 @@ public record SharedReference(
                                 in.bytes(),
                                 in.time(),
                                 new TreeMap<>(in.map(Decoder::u64, Decoder::u64)),
-                                in.bytes()));
+                                in.bytes(),
+                                in.list(BlobRef.CODEC::decode)));
     }
 
     /** Adds a copy's hold on one range to the attributes of the range's anchor, which may have lost it. */
@@ -58,10 +65,11 @@ public record SharedReference(
         NavigableMap<Long, Long> pieces = piecesOf(List.of(range));
         find(attributes, range.hold())
                 .ifPresent(old -> old.pieces.forEach((start, end) -> pieces.merge(start, end, Math::max)));
-        attributes.put(SharedData.SHARED, Backtrace.SET);
+        attributes.putIfAbsent(SharedData.SHARED, SharedData.listOf(List.of()));
         attributes.put(
                 attribute,
-                new SharedReference(range.hold(), bucketId, key, Instant.EPOCH, joined(pieces), Bytes.EMPTY).toBytes());
+                new SharedReference(range.hold(), bucketId, key, Instant.EPOCH, joined(pieces), Bytes.EMPTY, List.of())
+                        .toBytes());
     }
 
     static String attribute(String name) {
@@ -110,7 +118,8 @@ public record SharedReference(
                                 .bytes(key)
                                 .time(time)
                                 .map(pieces, (start, o) -> o.u64(start), (end, o) -> o.u64(end))
-                                .bytes(copy))
+                                .bytes(copy)
+                                .list(ranges, BlobRef.CODEC::encode))
                 .toBytes();
     }
 
@@ -126,7 +135,7 @@ public record SharedReference(
 
     /** Returns the change with which a rebuild keeps the failed copy from withdrawing this reference. */
     public AttributeChange keeping() {
-        Bytes kept = new SharedReference(name, bucketId, key, time.plusNanos(1), pieces, copy).toBytes();
+        Bytes kept = new SharedReference(name, bucketId, key, time.plusNanos(1), pieces, copy, ranges).toBytes();
         return new AttributeChange(Map.of(attribute(name), toBytes()), Map.of(attribute(name), kept), List.of());
     }
 }

@@ -12,10 +12,10 @@ import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /** Data that a request has written or shared, and is about to commit. */
 final class UncommittedData {
@@ -34,9 +34,9 @@ final class UncommittedData {
         this.ids = ids;
     }
 
-    /** Returns the cell whose entry fences the commit. */
-    CellAddress fence() {
-        return GarbageEntry.cell(hold);
+    /** Returns some cells together with those that {@link #wasReleased} needs. */
+    List<CellAddress> withOwnCells(CellAddress one, CellAddress other) {
+        return List.of(one, other, GarbageEntry.fenceCell(hold), GarbageEntry.cell(hold));
     }
 
     /** Prepares the change that uses the data, and is sent next. */
@@ -49,10 +49,11 @@ final class UncommittedData {
         mayBeSent = true;
     }
 
-    /** Makes the change that uses the data fail if it was fenced. */
+    /** Makes the change that uses the data fail if it was fenced, or committed and released. */
     void expectNoFence(RowCompareAndSet change) {
         checkDeadline();
-        change.expect(fence(), null);
+        change.expect(GarbageEntry.fenceCell(hold), null);
+        change.expect(GarbageEntry.cell(hold), null);
     }
 
     /** Fails once garbage collection may have looked for the data, because it would not find further pieces. */
@@ -61,14 +62,14 @@ final class UncommittedData {
     }
 
     /**
-     * Examines the {@link #fence} after a commit that has seemed to fail. Returns true if the data has been committed
-     * and released since, and fails with SlowDown if it was fenced.
+     * Examines the {@linkplain #withOwnCells cells} after a commit that has seemed to fail. Returns true if the data
+     * has been committed and released since, and fails with SlowDown if it was fenced.
      */
-    boolean wasReleased(@Nullable Bytes stored) {
+    boolean wasReleased(Map<CellAddress, Bytes> cells) {
         S3Error.SLOW_DOWN.throwIf(
-                stored != null && GarbageEntry.CODEC.fromBytes(stored).isOfUpload(fence()),
+                cells.containsKey(GarbageEntry.fenceCell(hold)),
                 "The data was removed as garbage before its upload ended.");
-        return stored != null;
+        return cells.containsKey(GarbageEntry.cell(hold));
     }
 
     /**

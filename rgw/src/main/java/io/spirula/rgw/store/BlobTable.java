@@ -6,16 +6,22 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
+import io.spirula.rgw.stream.DeferredFailure;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The table with the gateway's records about blobs: the reservations of their ids, and their attributes if the driver
- * keeps none. Its first commit creates it.
+ * The table with the gateway's records about blobs: the reservations of their ids, what repairs need, and their
+ * attributes if the driver keeps none. Its first commit creates it.
  */
 public record BlobTable(GatewayStore store) {
     public static final String NAME = "blobs";
+
+    private static final int PAGE = 1000;
 
     /** Returns the value of a cell, or an empty one if there is none. */
     public CompletableFuture<Bytes> find(Bytes row, CellAddress cell) {
@@ -24,10 +30,22 @@ public record BlobTable(GatewayStore store) {
                 .exceptionallyCompose(FutureFailures.orElse(StoreException.TableOrBlobNotFound.class, Bytes.EMPTY));
     }
 
-    public CompletableFuture<Table.Page> scan(ScanPosition from, int max) {
-        return repairing(() -> from.scan(store.table(NAME), max))
-                .exceptionallyCompose(FutureFailures.orElse(
-                        StoreException.TableOrBlobNotFound.class, new Table.Page(List.of(), false)));
+    /**
+     * Passes entries to a visitor, one after the other, until one is not wanted. Continues after a failure, and then
+     * fails at the end.
+     */
+    public CompletableFuture<Void> each(
+            ScanPosition start, Predicate<Table.Entry> isWanted, Function<Table.Entry, CompletableFuture<?>> visitor) {
+        DeferredFailure failure = new DeferredFailure();
+        return failure.after(AsyncLoop.follow(
+                start,
+                from -> repairing(() -> from.scan(store.table(NAME), PAGE))
+                        .exceptionallyCompose(FutureFailures.orElse(
+                                StoreException.TableOrBlobNotFound.class, new Table.Page(List.of(), false)))
+                        .thenApply(page -> page.takeWhile(isWanted))
+                        .thenCompose(page -> AsyncLoop.each(
+                                        page.entries(), entry -> failure.run(() -> visitor.apply(entry)))
+                                .thenApply(x -> Optional.ofNullable(from.after(page))))));
     }
 
     public CompletableFuture<Boolean> commit(RowCompareAndSet change) {

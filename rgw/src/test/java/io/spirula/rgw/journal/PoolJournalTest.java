@@ -54,7 +54,8 @@ class PoolJournalTest {
     /** The newest states whose appends have returned. */
     private final NavigableMap<JournalEntry, JournalEntry> acknowledged = new TreeMap<>(JournalEntry.ORDER);
 
-    private final PoolJournal journal = new PoolJournal(store(), "pool", "bucket", reactor.clock(), random);
+    private final PoolJournal journal = new PoolJournal(
+            store(), "pool", "bucket", reactor.clock(), random, (run, pieces) -> CompletableFuture.allOf());
     private final JournalCompaction compaction = new JournalCompaction(journal);
 
     /** The times of the last deletions, whose tombstones a checkpoint may drop. */

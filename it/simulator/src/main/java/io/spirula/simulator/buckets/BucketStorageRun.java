@@ -224,11 +224,15 @@ public final class BucketStorageRun {
                     .map(OmapKeys::row)
                     .collect(Collectors.toSet());
             pools.put(chosen, old.omap());
+            work.forcedCollections.removeIf(CompletableFuture::isDone);
             histories.forEach(KeyHistory::damage);
             maintainAll();
             // The comparison leaves the uploads of the last minute alone.
             simulation.runFor(site.upTo(Duration.ofSeconds(20)).plusMinutes(1));
             repair(bucket, BucketIndexRepair::compareWithData);
+            if (!work.forcedCollections.isEmpty()) {
+                histories.forEach(KeyHistory::forgetRecords);
+            }
             histories.forEach(history -> checkComparison(history, marked.contains(history.key)));
         } else {
             site.count("lost shards");

@@ -8,7 +8,6 @@ import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.ByteAccumulator;
 import io.spirula.common.stream.ByteSource;
 import io.spirula.common.stream.FutureFailures;
-import io.spirula.rgw.backtrace.BlobOwner;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.VersionReplacedException;
@@ -21,7 +20,6 @@ import io.spirula.rgw.storage.NewObjectMetadata;
 import io.spirula.rgw.storage.ObjectAttributeNames;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.RecordedVersion;
-import io.spirula.rgw.storage.SharedData;
 import io.spirula.rgw.storage.UploadedPart;
 import io.spirula.rgw.storage.Versioning;
 import io.spirula.rgw.store.StoreException;
@@ -60,6 +58,9 @@ final class BucketWorkload {
     private record Waiting(GatewayProcess process, KeyHistory history, Operation change, boolean awaitsPack) {}
 
     final List<KeyHistory> histories = new ArrayList<>();
+
+    /** The ends of the passes of {@code gc process --include-all}. */
+    final List<CompletableFuture<?>> forcedCollections = new ArrayList<>();
 
     /** A number that changes when an index is damaged or repaired. It is odd in between. */
     int epoch;
@@ -153,7 +154,11 @@ final class BucketWorkload {
                 switch (random.nextInt(8)) {
                     case 0, 1 -> collector.collectKnown();
                     case 2 -> collector.collect(false);
-                    case 3 -> collector.collect(true);
+                    case 3 -> {
+                        CompletableFuture<?> forced = collector.collect(true);
+                        forcedCollections.add(CompletableFuture.anyOf(forced, process.crashed));
+                        yield forced;
+                    }
                     case 4, 5 -> process.packs().run();
                     case 6 ->
                         process.packs().runAllNow().thenRun(() -> {
@@ -448,31 +453,25 @@ final class BucketWorkload {
 
         /** Moves a version's data to other blobs, which clients do not notice. */
         CompletableFuture<Void> move(String name) {
-            int startEpoch = epoch;
             return with(
-                            name,
-                            version -> send(
-                                    operation(
-                                            "move " + name,
-                                            Version.of(version).name(),
-                                            versions -> new Effect(versions, List.of())),
-                                    false,
-                                    () -> objects.transition(
-                                                    key,
-                                                    version,
-                                                    version.storageClass().equals("STANDARD") ? "COLD" : "STANDARD")
-                                            .thenApply(_ -> Optional.empty())))
-                    .whenComplete((_, _) -> {
-                        if (!isIntactSince(startEpoch)) {
-                            site.pools().leakingKeys.add(List.of(history.bucket.id(), key));
-                        }
-                    });
+                    name,
+                    version -> send(
+                            operation(
+                                    "move " + name,
+                                    Version.of(version).name(),
+                                    versions -> new Effect(versions, List.of())),
+                            false,
+                            () -> objects.transition(
+                                            key,
+                                            version,
+                                            version.storageClass().equals("STANDARD") ? "COLD" : "STANDARD")
+                                    .thenApply(_ -> Optional.empty())));
         }
 
         CompletableFuture<Void> copy(Client target, String name, boolean renames) {
             return with(
                     name,
-                    version -> objects.recorded(key, version)
+                    version -> objects.shareable(key, version)
                             .thenCompose(source -> version.isSmall()
                                     ? download(objects, history, version).thenCompose(target::put)
                                     : target.share(source))
@@ -486,8 +485,7 @@ final class BucketWorkload {
             contents.put(added.writer(), data);
             Operation copy = insertion("copy " + source.version().owner() + " to", added, false);
             copy.recorded = added;
-            copy.isRecordedElsewhere = SharedData.anchorsOf(source.blobs()).stream()
-                    .noneMatch(anchor -> anchor.id().startsWith(BlobOwner.idPrefix(history.bucket.id())));
+
             return send(
                     copy,
                     !added.lock().isEmpty(),
@@ -515,7 +513,7 @@ final class BucketWorkload {
                                             ? source.with(
                                                     source.anyName(),
                                                     version -> source.objects
-                                                            .recorded(source.key, version)
+                                                            .shareable(source.key, version)
                                                             .thenCompose(recorded ->
                                                                     sharePart(upload, number, recorded, parts)))
                                             : putPart(upload, number, parts))

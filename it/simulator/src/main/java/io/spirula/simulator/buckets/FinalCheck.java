@@ -118,17 +118,12 @@ record FinalCheck(GatewayProcess.Site site, BucketWorkload work, GatewayProcess 
         }
     }
 
-    /** The records of shared data and of moves may be lost with a shard, which is a known limit. */
     private void requireOnly(String what, Predicate<String> isNeeded) {
         expect(
                 what,
                 List.of(),
                 site.pools().pieces.entrySet().stream()
                         .filter(piece -> !isNeeded.test(piece.getKey()))
-                        .filter(piece -> work.epoch == 0
-                                || !site.pools()
-                                        .leakingKeys
-                                        .contains(piece.getValue().owner()))
                         .map(piece -> piece.getKey() + " "
                                 + piece.getValue().attributes().keySet())
                         .toList());

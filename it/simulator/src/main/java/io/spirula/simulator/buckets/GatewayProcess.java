@@ -90,7 +90,7 @@ final class GatewayProcess implements GatewayStore, MemoryPools.Link {
         host = new SimHost(site.poolHost.simulation(), name);
         var shards = new MemoryPools.Shards(site.pools, this);
         tables = new ShardedTables(host, random, site.store, _ -> shards);
-        blobs = new MemoryPools.Blobs(site.pools.pieces, site.pools.leakingKeys, this);
+        blobs = new MemoryPools.Blobs(site.pools.pieces, this);
         repair = Optional.of(tables.repair(_ -> blobs, Set::of));
     }
 

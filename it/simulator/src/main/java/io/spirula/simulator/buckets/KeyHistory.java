@@ -84,9 +84,7 @@ final class KeyHistory {
         /** Whether the journal is known to have this change or a later one. */
         boolean isJournaled;
 
-        /** Whether the record is with the data of another bucket, which a rebuild does not search. */
-        boolean isRecordedElsewhere;
-
+        boolean mayBeCollected;
         boolean hasChanged;
         boolean isContended;
 
@@ -229,6 +227,14 @@ final class KeyHistory {
         changes.forEach(change -> change.isJournaled |= change.endNanos < nanos);
     }
 
+    /**
+     * Records that a forced garbage collection has met an older shard. If that shard agrees with the journal, nothing
+     * tells an upload of the last seconds from one that has failed.
+     */
+    void forgetRecords() {
+        changes.forEach(change -> change.mayBeCollected = true);
+    }
+
     /** Stops checking replies, because the key's shard is lost or old. */
     void damage() {
         note("its shard is damaged");
@@ -285,7 +291,7 @@ final class KeyHistory {
         return change.isJournaled
                 || change.hasChanged
                         && change.recorded != null
-                        && !change.isRecordedElsewhere
+                        && !change.mayBeCollected
                         && !(mayBeDoubted && doubtful.contains(change.recorded.writer));
     }
 

@@ -2,27 +2,25 @@ package io.spirula.simulator.buckets;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
-import io.spirula.rgw.backtrace.Backtrace;
-import io.spirula.rgw.backtrace.BlobOwner;
-import io.spirula.rgw.storage.SharedData;
 import io.spirula.rgw.store.AttributeChange;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreRepair;
+import io.spirula.rgw.store.Table.Page;
 import io.spirula.rgw.store.TableRevision;
 import io.spirula.rgw.store.rados.BlobPool;
 import io.spirula.rgw.store.rados.omap.OmapKeys;
 import io.spirula.rgw.store.rados.omap.ShardOmapStore;
+import io.spirula.rgw.store.rados.omap.ShardOmapStore.PageRequest;
+import io.spirula.rgw.store.rados.omap.ShardOmapStore.ReadResult;
 import io.spirula.rgw.store.rados.omap.ShardState;
 import io.spirula.rgw.store.rados.omap.ShardWrite;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -53,21 +51,12 @@ final class MemoryPools {
         }
     }
 
-    record Piece(Bytes data, Map<String, Bytes> attributes) {
-        /** Returns the id of the bucket and the key for which the piece was written, or an empty list. */
-        List<Object> owner() {
-            BlobOwner owner = new Backtrace(attributes).owner();
-            return owner == null ? List.of() : List.of(owner.bucketId(), owner.key());
-        }
-    }
+    record Piece(Bytes data, Map<String, Bytes> attributes) {}
 
     final NavigableMap<Bytes, Shard> shards = new TreeMap<>();
 
     /** The pieces by their {@linkplain #pieceName names}. */
     final NavigableMap<String, Piece> pieces = new TreeMap<>();
-
-    /** The {@linkplain Piece#owner owners} whose data has ever been shared, or has moved during a damage. */
-    final Set<List<Object>> leakingKeys = new HashSet<>();
 
     private long writes;
 
@@ -83,6 +72,12 @@ final class MemoryPools {
     List<Bytes> shardsOf(String table) {
         return shards.keySet().stream()
                 .filter(name -> (name.utf8() + "/").startsWith("table." + table + "/"))
+                .toList();
+    }
+
+    private static List<String> names(Collection<Bytes> keys) {
+        return keys.stream()
+                .map(key -> key.utf8().replaceAll("\\P{Graph}+", "|"))
                 .toList();
     }
 
@@ -151,6 +146,11 @@ final class MemoryPools {
                                 .allMatch(e -> e.getValue().equals(shard.get(e.getKey())))) {
                     return false;
                 }
+                LOG.atDebug().log(() -> link + " changes " + object.utf8() + ": removes "
+                        + MemoryPools.names(write.removed()) + ", sets "
+                        + write.batches().stream()
+                                .map(batch -> MemoryPools.names(batch.keySet()))
+                                .toList());
                 write.removed().forEach(shard.omap::remove);
                 write.removedRanges()
                         .forEach(range ->
@@ -185,14 +185,12 @@ final class MemoryPools {
     }
 
     /** One gateway's access to the blobs. */
-    record Blobs(NavigableMap<String, Piece> pieces, Set<List<Object>> leakingKeys, Link link) implements BlobPool {
+    record Blobs(NavigableMap<String, Piece> pieces, Link link) implements BlobPool {
         /** Writes or removes a piece, and returns true. */
         private boolean set(String id, long index, @Nullable Piece piece) {
             LOG.debug("{} sets {} to {}", link, pieceName(id, index), piece == null ? null : piece.attributes.keySet());
             pieces.compute(pieceName(id, index), (_, _) -> piece);
-            if (piece != null && piece.attributes.containsKey(SharedData.SHARED)) {
-                leakingKeys.add(piece.owner());
-            }
+
             return true;
         }
 

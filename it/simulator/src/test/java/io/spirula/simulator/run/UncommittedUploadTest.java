@@ -73,6 +73,22 @@ class UncommittedUploadTest extends BucketScenario {
     }
 
     @Test
+    void itCannotCommitOnceARebuildHasRestoredItAndAClientHasDeletedIt() {
+        put("other");
+        CompletableFuture<Void> verdict = new CompletableFuture<>();
+        var upload = pauseUpload(new Gateway(), "key", verdict);
+        loseIndex();
+        s3.check("fix");
+        assertThat(find("key")).isNotNull();
+        s3.send("DELETE", "/bkt/key").expect(204, "a deletion");
+        collectGarbageIn(3);
+        assertThat(dataObjects()).hasSize(1);
+        verdict.complete(null);
+        assertThatThrownBy(() -> get(upload)).hasMessageContaining("removed as garbage");
+        assertThat(find("key")).isNull();
+    }
+
+    @Test
     void itsDataIsKeptAsDoubtfulIfTheShardIsAnOlderCopy() {
         put("old");
         awaitJournal();

@@ -75,7 +75,7 @@ public record CopySource(
     public CompletableFuture<RecordedVersion> recorded(EncryptionKeys keys, RequestContext call, long length) {
         call.checkSize(length);
         return ServerSideEncryption.ofSource(keys, call, version)
-                .thenCompose(dataKey -> objects.recorded(key, version));
+                .thenCompose(dataKey -> objects.shareable(key, version));
     }
 
     /** Fails with {@link VersionReplacedException} if the header now names another version, or other metadata. */

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
  * Fills the replacement of a damaged shard. The replacement has the old object's name, so that the link to it stays
  * valid, and refuses clients in the phase REBUILDING. When it is half full, the remaining rows get a new shard in that
  * phase, and the filled one is opened. So no shard grows too large, and an interruption costs at most one shard's work.
+ * The state names the new shard in advance, so that a later attempt can remove it.
  */
 final class ShardRebuild implements StoreRepair.RangeRebuild {
     private static final long BATCH_WEIGHT = 1 << 20;
@@ -32,9 +33,10 @@ final class ShardRebuild implements StoreRepair.RangeRebuild {
     private final ShardMap shards;
     private final ShardOmapStore objects;
     private final DamagedRange range;
-    private final ShardState state;
+
     private final long shardBytes;
     private final Map<Bytes, Bytes> batch = new HashMap<>();
+    private ShardState state;
     private Bytes object;
     private Bytes lastRow;
     private ShardCounters tally = ShardCounters.ZERO;
@@ -64,7 +66,8 @@ final class ShardRebuild implements StoreRepair.RangeRebuild {
                 ShardState own = new ShardState(Phase.REBUILDING, old.next(), name);
                 ShardWrite write =
                         ShardWrite.of(old).state(own).removeRows(Bytes.EMPTY).remove(List.of(TALLY));
-                return objects.write(shard.object(), write)
+                return removeUnlinked(objects, old.moving().object())
+                        .thenCompose(x -> objects.write(shard.object(), write))
                         .thenAccept(ShardRebuild::require)
                         .thenApply(x -> own);
             });
@@ -73,6 +76,14 @@ final class ShardRebuild implements StoreRepair.RangeRebuild {
             begun = create(objects, shard, own).thenApply(x -> own);
         }
         return begun.thenApply(state -> new ShardRebuild(shards, damaged, state, shardBytes));
+    }
+
+    private static CompletableFuture<Boolean> removeUnlinked(ShardOmapStore objects, Bytes object) {
+        return objects.state(object)
+                .thenCompose(found -> found.phase() == Phase.REBUILDING
+                        ? objects.remove(object, found)
+                        : ShortCircuitSteps.done(false))
+                .exceptionallyCompose(RadosErrors.ifMissing(() -> ShortCircuitSteps.done(false)));
     }
 
     private static CompletableFuture<Void> create(ShardOmapStore objects, ShardRef shard, ShardState state) {
@@ -113,11 +124,15 @@ final class ShardRebuild implements StoreRepair.RangeRebuild {
     }
 
     private CompletableFuture<Void> continueInNewShard(Bytes row) {
-        ShardRef next = new ShardRef(row, shards.newObject());
-        return create(objects, next, state)
+        ShardRef names = Objects.requireNonNull(state.moving());
+        ShardRef next = new ShardRef(row, names.object());
+        ShardState following =
+                new ShardState(Phase.REBUILDING, state.next(), new ShardRef(names.row(), shards.newObject()));
+        return create(objects, next, following)
                 .thenCompose(x -> flush(new ShardState(Phase.OPEN, next, null)))
                 .thenRun(() -> {
                     object = next.object();
+                    state = following;
                     tally = ShardCounters.ZERO;
                     writtenWeight = 0;
                 });

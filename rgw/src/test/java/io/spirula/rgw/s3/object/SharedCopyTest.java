@@ -22,6 +22,7 @@ import io.spirula.rgw.store.MemoryStore;
 import io.spirula.rgw.store.ObservedStore;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.StorageClassPlacement;
+import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.file.FileStore;
 import java.nio.charset.StandardCharsets;
@@ -203,11 +204,11 @@ class SharedCopyTest {
             delete(path);
         }
         assertThat(pieces).isEmpty();
-        assertThat(new BlobTable(observed.store)
-                        .scan(ScanPosition.start(TableSection.ATTRIBUTES), 10)
-                        .join()
-                        .entries())
-                .isEmpty();
+        List<Table.Entry> attributes = new ArrayList<>();
+        new BlobTable(observed.store)
+                .each(ScanPosition.start(TableSection.ATTRIBUTES), attributes::add, entry -> CompletableFuture.allOf())
+                .join();
+        assertThat(attributes).isEmpty();
     }
 
     @ParameterizedTest
