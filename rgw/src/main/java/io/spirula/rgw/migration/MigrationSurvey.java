@@ -1,8 +1,11 @@
 package io.spirula.rgw.migration;
 
 import io.spirula.common.format.NumberFormats;
+import io.spirula.common.store.LruMap;
+import io.spirula.rgw.storage.BlobRef;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.rados.GatewayPools;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -12,12 +15,19 @@ final class MigrationSurvey {
     private final Map<String, Long> leavingBytes = new TreeMap<>();
     private final Map<String, Long> arrivingBytes = new TreeMap<>();
     private final Map<String, Long> largestBytes = new TreeMap<>();
+    /** The ranges that copies were last seen to share. Each counts once beside its source. */
+    private final Map<List<Object>, Boolean> shared = new LruMap<>(100_000);
+
     private long count;
 
     void add(PendingMove move) {
         count++;
-        move.blobs().forEach(blob -> leavingBytes.merge(GatewayPools.ofPlace(blob.place()), blob.length(), Long::sum));
-        arrivingBytes.merge(move.pool(), move.bytes(), Long::sum);
+        for (BlobRef blob : move.blobs()) {
+            if (blob.share() == null || shared.put(List.of(blob.id(), blob.offset(), blob.length()), true) == null) {
+                leavingBytes.merge(GatewayPools.ofPlace(blob.place()), blob.length(), Long::sum);
+                arrivingBytes.merge(move.pool(), blob.length(), Long::sum);
+            }
+        }
         largestBytes.merge(move.pool(), move.bytes(), Math::max);
     }
 

@@ -86,7 +86,7 @@ public record PackSlot(BlobAddress pack, int number, int offset, int length) {
         return tag == tag() && in.i32() == body.crc32c(-1) ? Optional.of(body) : Optional.empty();
     }
 
-    /** No body can imitate a tag, because the id of a pack is drawn after its bodies were uploaded. */
+    /** No body can imitate a tag, because the id of a pack is random, and clients do not learn it. */
     private long tag() {
         return HexFormat.fromHexDigitsToLong(pack.id().substring(pack.id().length() - RANDOM_DIGITS)) + number;
     }

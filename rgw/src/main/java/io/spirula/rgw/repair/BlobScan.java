@@ -175,10 +175,8 @@ final class BlobScan {
     /** Notes the fences of the wanted keys. */
     CompletableFuture<Void> noteFences() {
         return new RepairRecords(store, bucket.id())
-                .eachFence(fence -> note(
-                        fence.key(),
-                        FENCE + fence.entry().blobs().getFirst().hold(),
-                        RepairRecords.Fence.CODEC.toBytes(fence)));
+                .eachFence(fence ->
+                        note(fence.key(), FENCE + fence.data().hold(), RepairRecords.Fence.CODEC.toBytes(fence)));
     }
 
     /**

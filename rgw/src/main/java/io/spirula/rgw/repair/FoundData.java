@@ -15,7 +15,9 @@ import io.spirula.rgw.pack.PackState;
 import io.spirula.rgw.pack.PackStore;
 import io.spirula.rgw.storage.AbandonedData;
 import io.spirula.rgw.storage.BlobRef;
+import io.spirula.rgw.storage.BlobReservations;
 import io.spirula.rgw.storage.DoubtfulObject;
+import io.spirula.rgw.storage.GarbageEntry;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.RecordedVersion;
 import io.spirula.rgw.storage.SharedData;
@@ -200,6 +202,13 @@ record FoundData(
             exists = completedFuture(true);
         }
         return exists.exceptionallyCompose(FutureFailures.orElse(StoreException.Damaged.class, true));
+    }
+
+    /** Returns whether the request that has written the data may only be paused. */
+    CompletableFuture<Boolean> needsFence(BlobReservations reservations, Instant now) {
+        return pack == null && data.share() == null
+                ? reservations.isReserved(data.id())
+                : completedFuture(time != null && time.plus(GarbageEntry.FENCE).isAfter(now));
     }
 
     /** Returns whether this is a slot to which the index may never have referred. */

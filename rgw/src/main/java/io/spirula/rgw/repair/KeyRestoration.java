@@ -1,5 +1,6 @@
 package io.spirula.rgw.repair;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
@@ -20,6 +21,7 @@ import io.spirula.rgw.storage.VersionName;
 import io.spirula.rgw.store.RowCompareAndSet;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -118,8 +120,8 @@ final class KeyRestoration {
             return CompletableFuture.allOf();
         }
         recorded.data().forEach(blob -> held.add(blob.hold()));
-        // A full pool has removed deleted data before the journal had its deletion.
-        boolean wasFound = claim(recorded.data());
+        // A full pool has removed deleted data before the journal had its deletion. The scan notes a released anchor.
+        boolean wasFound = claim(recorded.data()) && recorded.data().size() == 1;
 
         return (wasFound ? completedFuture(true) : FoundData.exists(range.store(), recorded)).thenCompose(exists -> {
             if (!exists) {
@@ -148,9 +150,7 @@ final class KeyRestoration {
         nullVersion = recorded;
         isNullJournaled = isJournaled;
         known.compute(
-                "null",
-                (name, old) ->
-                        new Known(recorded.version().order(), isJournaled && old != null ? old.time : Instant.EPOCH));
+                "null", (name, old) -> new Known(recorded.version().order(), old != null ? old.time : Instant.EPOCH));
         return replaced == null || replaced.version().deleteMarker()
                 ? CompletableFuture.allOf()
                 : range.write(DoubtfulObject.of(key, DoubtfulObject.Reason.CHANGE_INTERRUPTED, replaced)
@@ -164,7 +164,8 @@ final class KeyRestoration {
         BucketIndexEntry.count(change, version, 1);
         recorded.addBody(change);
         if (!isJournaled || version.isUnpacked()) {
-            new VersionName(key, version.name()).mark(change, range.ids());
+            Instant time = Collections.max(List.of(version.modified(), requireNonNull(known.get(version.name())).time));
+            new VersionName(key, version.name()).mark(change, range.ids(), time);
         }
         range.count(version);
         return range.write(change);
@@ -261,8 +262,7 @@ final class KeyRestoration {
         return found.keep(range.store())
                 .thenCompose(isKept -> !isKept
                         ? CompletableFuture.allOf()
-                        : (found.pack() == null ? range.fence(key, found.data()) : CompletableFuture.allOf())
-                                .thenCompose(x -> use.get()));
+                        : range.fence(key, found).thenCompose(x -> use.get()));
     }
 
     private CompletableFuture<Void> doubt(FoundData found) {

@@ -239,14 +239,13 @@ final class LostEntrySearch {
             return completedFuture(
                     pack != null && pack.isComplete() && !pack.mayBeDead(PackSlot.numberOf(data.address())));
         }
+
         Instant time = found.time();
         boolean isYoung = time == null
                 ? found.isLoose()
                 : time.plus(COMMIT_TIME).isAfter(ids.clock().now());
         List<GarbageEntry> entries = new ArrayList<>();
-        return (isYoung && data.share() == null
-                        ? storage.reservations().isReserved(data.id())
-                        : completedFuture(isYoung))
+        return (isYoung ? found.needsFence(storage.reservations(), ids.steadyNow()) : completedFuture(false))
                 .thenCompose(mayRun -> mayRun
                         ? completedFuture(true)
                         : eachOfKey(
@@ -259,9 +258,10 @@ final class LostEntrySearch {
                                                 .anyMatch(blob -> blob.hold().equals(data.hold()))))
                 .thenCompose(mayRun -> mayRun
                         ? completedFuture(false)
-                        : storage.garbageCollector()
-                                .abandoned()
-                                .fence(bucket.id(), key, data)
+                        : found.needsFence(storage.reservations(), ids.steadyNow())
+                                .thenCompose(mayCommit -> mayCommit
+                                        ? storage.garbageCollector().abandoned().fence(bucket.id(), key, data)
+                                        : completedFuture(false))
                                 .thenCompose(x -> KeyHoldings.find(index, key, Set.of(data.hold())))
                                 .thenCompose(holders -> holders.isEmpty() && found.isLoose()
                                         ? found.keep(store)

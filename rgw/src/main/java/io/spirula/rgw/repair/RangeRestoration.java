@@ -120,10 +120,12 @@ final class RangeRestoration {
     }
 
     /** Keeps the upload or the copy of some data from committing. */
-    CompletableFuture<Void> fence(Bytes of, BlobRef data) {
-        return new RepairRecords(store(), bucket.id())
-                .addFence(of, data, ids.steadyNow())
-                .thenCompose(fence -> write(fence.insertion()));
+    CompletableFuture<Void> fence(Bytes of, FoundData found) {
+        var fence = new RepairRecords.Fence(of, found.data(), ids.steadyNow());
+        return found.needsFence(storage.reservations(), ids.steadyNow())
+                .thenCompose(mayCommit -> mayCommit
+                        ? new RepairRecords(store(), bucket.id()).add(fence).thenCompose(x -> write(fence.insertion()))
+                        : CompletableFuture.allOf());
     }
 
     void count(ObjectVersion version) {

@@ -128,9 +128,9 @@ public final class AbandonedData {
 
     /** Keeps an upload or a copy from committing. */
     public CompletableFuture<Boolean> fence(String bucketId, Bytes key, BlobRef data) {
-        return new RepairRecords(store, bucketId)
-                .addFence(key, data, ids.steadyNow())
-                .thenCompose(fence -> index(bucketId).commit(fence.insertion().evenIfSealed()));
+        var fence = new RepairRecords.Fence(key, data, ids.steadyNow());
+        return (store.repair().isPresent() ? new RepairRecords(store, bucketId).add(fence) : completedFuture(false))
+                .thenCompose(x -> index(bucketId).commit(fence.insertion().evenIfSealed()));
     }
 
     /**

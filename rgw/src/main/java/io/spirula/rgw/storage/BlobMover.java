@@ -123,7 +123,9 @@ public final class BlobMover {
                                 copy(old, attributes.containsKey(SharedData.SHARED) ? List.of(anchor) : List.of());
                         return shared.isWorthwhile(store.placement().place(storageClass))
                                 .thenCompose(isWorthwhile ->
-                                        isWorthwhile ? exist(moved) : CompletableFuture.completedFuture(false))
+                                        isWorthwhile && store.driver().repair().isEmpty()
+                                                ? exist(moved)
+                                                : completedFuture(isWorthwhile))
                                 .thenCompose(shares -> !shares
                                         ? copy.get()
                                         : shared.commit(
@@ -136,7 +138,7 @@ public final class BlobMover {
                     });
         }
 
-        /** A restored backup lacks the pieces that only deleted versions held. */
+        /** The restored backup of a standalone gateway lacks the pieces that only deleted versions held. */
         private CompletableFuture<Boolean> exist(List<BlobRef> ranges) {
             return AsyncLoop.all(
                     ranges,

@@ -77,10 +77,10 @@ public record BucketJournal(
                 ids.clock(),
                 ids.random(),
                 (run, pieces) -> records()
-                        .addFence(
+                        .add(new RepairRecords.Fence(
                                 Bytes.EMPTY,
                                 new BlobRef(place, run, pieces * BlobStore.PIECE_BYTES, BlobStore.PIECE_BYTES),
-                                ids.steadyNow()));
+                                ids.steadyNow())));
     }
 
     /** Returns the journal that gets the appends. It is in the pool of the storage class STANDARD. */
@@ -249,7 +249,8 @@ public record BucketJournal(
                         other -> other.find().thenAccept(found -> found.ifPresent(basis -> others.put(other, basis))))
                 .thenCompose(x -> new JournalCompaction(journal)
                         .checkpoint(
-                                () -> new IndexEntryStream(index(), ids, StoreRepair.RowRange.ALL, true),
+                                () -> new IndexEntryStream(
+                                        index(), ids, StoreRepair.RowRange.ALL, true, !others.isEmpty()),
                                 isRepair,
                                 isRepair || !others.isEmpty()))
                 .thenCompose(isWritten -> AsyncLoop.each(

@@ -204,11 +204,19 @@ public final class BucketObjects {
      */
     public CompletableFuture<RecordedVersion> shareable(Bytes key, ObjectVersion version) {
         Instant start = index.names().steadyNow();
-        return recorded(key, version)
-                .thenCompose(source -> source.blobs().size() < 2
-                        ? completedFuture(source)
-                        : storage.journalNow(bucket.id(), List.of(new VersionName(key, version.name())), start)
-                                .thenApply(x -> source));
+        List<VersionName> name = List.of(new VersionName(key, version.name()));
+        return version.content().place() != DataLayout.PARTS
+                ? recorded(key, version)
+                : VersionState.read(index.table(), name).thenCompose(states -> {
+                    RecordedVersion now = states.getFirst().recorded();
+                    if (now == null || !now.version().order().equals(version.order())) {
+                        throw new VersionReplacedException();
+                    }
+                    boolean waits =
+                            states.getFirst().mark() != null && now.blobs().size() > 1;
+                    return storage.journalNow(bucket.id(), waits ? name : List.of(), start)
+                            .thenApply(x -> new RecordedVersion(version, now.body()));
+                });
     }
 
     /** Waits until no rebuild of the index can undo the present state of a version. */

@@ -243,10 +243,10 @@ public record GarbageCollector(ObjectStorage storage, BucketRegistry buckets, Id
                         + " data objects whose names start with {} may remain",
                 bucket.name(),
                 BlobOwner.idPrefix(bucket.id()));
-        return storage.store()
-                .repair()
-                .orElseThrow()
-                .beginRebuild(bucket.table(), true, () -> {})
+        // Copies may share parts whose garbage entries are lost, so these must not be taken for failed uploads.
+        return storage.reservations()
+                .forget(bucket.id())
+                .thenCompose(x -> storage.store().repair().orElseThrow().beginRebuild(bucket.table(), true, () -> {}))
                 .thenCompose(ranges -> AsyncLoop.each(ranges, StoreRepair.RangeRebuild::finish));
     }
 }

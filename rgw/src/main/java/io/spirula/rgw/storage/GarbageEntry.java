@@ -12,7 +12,7 @@ import java.util.List;
 /**
  * A garbage collection entry: blobs that a key no longer needs, and the time from which they may be removed. Reads in
  * flight may need them until then. Its column is the {@linkplain BlobRef#hold hold} of its first blob. A
- * {@linkplain #fence fence} has a column of its own, because it must outlast the data.
+ * {@linkplain RepairRecords.Fence fence} has a column of its own, because it must outlast the data.
  *
  * @param received the number of pieces that another zone has sent, if it is writing these blobs; otherwise -1
  * @param source the {@linkplain ObjectVersion#name name} of the version that had the blobs, or {@link #PARTS}; empty if
@@ -34,7 +34,7 @@ public record GarbageEntry(Instant due, List<BlobRef> blobs, long received, Stri
     static final Duration LONGEST_UPLOAD = Duration.ofDays(1);
 
     /** The time for which a fence stays. It leaves a day for a commit that a paused gateway was about to send. */
-    static final Duration FENCE = Duration.ofDays(3);
+    public static final Duration FENCE = Duration.ofDays(3);
 
     /** Release 0.2 must not read the entries, because it would remove shared blobs. */
     public static final Codec<GarbageEntry> CODEC = Codec.struct(
@@ -49,11 +49,6 @@ public record GarbageEntry(Instant due, List<BlobRef> blobs, long received, Stri
 
     public GarbageEntry(Instant due, List<BlobRef> blobs, String source) {
         this(due, blobs, -1, source);
-    }
-
-    /** Returns the entry that keeps the upload or the copy of some data from committing. */
-    static GarbageEntry fence(BlobRef data, Instant now) {
-        return new GarbageEntry(now.plus(FENCE), List.of(data), "");
     }
 
     static CellAddress fenceCell(String hold) {

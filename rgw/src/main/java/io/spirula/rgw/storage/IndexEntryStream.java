@@ -1,5 +1,6 @@
 package io.spirula.rgw.storage;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
@@ -33,6 +34,7 @@ final class IndexEntryStream implements EntryStream {
     private final IdGenerator ids;
     private final StoreRepair.RowRange range;
     private final boolean marksUnpacked;
+    private final boolean isNewer;
     private final Instant start;
     private final Deque<Listed> listed = new ArrayDeque<>();
     private @Nullable ScanPosition next;
@@ -51,8 +53,11 @@ final class IndexEntryStream implements EntryStream {
     /**
      * @param marksUnpacked whether to mark and leave out the unpacked versions that have no mark, as those of older
      *     releases, so that they get packed
+     * @param isNewer whether the entries must win over those of another journal. Otherwise they get the times of their
+     *     versions, because a later one would make the mark of a paused commit look stale.
      */
-    IndexEntryStream(Table index, IdGenerator ids, StoreRepair.RowRange range, boolean marksUnpacked) {
+    IndexEntryStream(Table index, IdGenerator ids, StoreRepair.RowRange range, boolean marksUnpacked, boolean isNewer) {
+        this.isNewer = isNewer;
         this.index = index;
         this.ids = ids;
         this.range = range;
@@ -112,7 +117,7 @@ final class IndexEntryStream implements EntryStream {
             if (found.needsState()) {
                 withBodies.add(found.name);
             } else {
-                page.add(new VersionState(found.name, found.version, Map.of()).toEntry(start));
+                page.add(toEntry(new VersionState(found.name, found.version, Map.of())));
             }
         }
         return VersionState.read(index, withBodies)
@@ -129,6 +134,11 @@ final class IndexEntryStream implements EntryStream {
                                 .evenIfSealed()
                                 .oneOfMany(),
                         ids))
-                : completedFuture(state.version() != null && page.add(state.toEntry(start)));
+                : completedFuture(state.version() != null && page.add(toEntry(state)));
+    }
+
+    private JournalEntry toEntry(VersionState state) {
+        Instant modified = requireNonNull(state.version()).modified();
+        return state.toEntry(isNewer || modified.isAfter(start) ? start : modified);
     }
 }

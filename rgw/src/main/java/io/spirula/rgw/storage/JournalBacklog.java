@@ -80,6 +80,9 @@ public final class JournalBacklog {
         Reactor.@Nullable Timer timer;
         int compactions;
 
+        /** Whether the last batch has found the pool full. Awaited changes may need no write, so they then go alone. */
+        boolean isFull;
+
         int size() {
             return awaited.size() + others.size() + inFlight.size();
         }
@@ -227,7 +230,8 @@ public final class JournalBacklog {
         while (batch.size() < BATCH && !queue.awaited.isEmpty()) {
             batch.add(queue.awaited.remove());
         }
-        boolean takesOthers = isDue || !wait.isPositive() || queue.others.size() >= BATCH;
+        boolean takesOthers =
+                (isDue || !wait.isPositive() || queue.others.size() >= BATCH) && (batch.isEmpty() || !queue.isFull);
         while (takesOthers && batch.size() < BATCH && !queue.others.isEmpty()) {
             batch.add(queue.others.remove());
         }
@@ -264,6 +268,8 @@ public final class JournalBacklog {
         BucketQueue queue;
         synchronized (this) {
             queue = requireNonNull(queues.get(journal.bucketId()));
+            queue.isFull = error instanceof StoreException.Full
+                    || queue.isFull && queue.inFlight.stream().allMatch(waiting -> waiting.done != null);
         }
         if (needsUpkeep || error instanceof DamagedJournalException) {
             compact(journal, queue);

@@ -56,17 +56,20 @@ public final class JournalComparison {
     private CompletableFuture<Void> compare(JournalReader reader, StoreRepair.RowRange range) {
         boolean isComplete = reader.status().filter(JournalStatus::isComplete).isPresent();
         return reader.filter(entry -> !JournaledGarbage.isGarbage(entry))
-                .join(new IndexEntryStream(journal.index(), journal.ids(), range, false), (journaled, indexed) -> {
-                    if (journaled == null
-                            ? !isComplete
-                            : journaled.value().equals(indexed == null ? Bytes.EMPTY : indexed.value())) {
-                        return null;
-                    }
-                    JournalEntry either = requireNonNull(journaled != null ? journaled : indexed);
-                    suspects.put(
-                            new VersionName(either.key().compact(), either.name()), Optional.ofNullable(journaled));
-                    return either;
-                })
+                .join(
+                        new IndexEntryStream(journal.index(), journal.ids(), range, false, false),
+                        (journaled, indexed) -> {
+                            if (journaled == null
+                                    ? !isComplete
+                                    : journaled.value().equals(indexed == null ? Bytes.EMPTY : indexed.value())) {
+                                return null;
+                            }
+                            JournalEntry either = requireNonNull(journaled != null ? journaled : indexed);
+                            suspects.put(
+                                    new VersionName(either.key().compact(), either.name()),
+                                    Optional.ofNullable(journaled));
+                            return either;
+                        })
                 .eachPage(page -> suspects.size() < SUSPECTS ? CompletableFuture.allOf() : verify())
                 .thenCompose(x -> verify());
     }

@@ -14,6 +14,7 @@ import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import java.time.Instant;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -34,7 +35,11 @@ public record RepairRecords(BlobTable table, String bucketId) {
                 (fence, out) -> out.bytes(fence.key).put(GarbageEntry.CODEC, fence.entry),
                 in -> new Fence(in.bytes(), in.get(GarbageEntry.CODEC)));
 
-        BlobRef data() {
+        public Fence(Bytes key, BlobRef data, Instant now) {
+            this(key, new GarbageEntry(now.plus(GarbageEntry.FENCE), List.of(data), ""));
+        }
+
+        public BlobRef data() {
             return entry.blobs().getFirst();
         }
 
@@ -87,10 +92,8 @@ public record RepairRecords(BlobTable table, String bucketId) {
     }
 
     /** Stores a fence before the index gets it, so that a repair can restore it. */
-    public CompletableFuture<Fence> addFence(Bytes key, BlobRef data, Instant now) {
-        Fence fence = new Fence(key, GarbageEntry.fence(data, now));
-        return table.commit(change().put(GarbageEntry.cell(data.hold()), Fence.CODEC.toBytes(fence)))
-                .thenApply(x -> fence);
+    public CompletableFuture<Boolean> add(Fence fence) {
+        return table.commit(change().put(GarbageEntry.cell(fence.data().hold()), Fence.CODEC.toBytes(fence)));
     }
 
     /** Passes the fences of the bucket's keys to a visitor, one after the other. */

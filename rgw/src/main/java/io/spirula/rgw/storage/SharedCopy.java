@@ -14,6 +14,7 @@ import io.spirula.rgw.store.BlobAttributes;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,9 @@ final class SharedCopy {
 
     /** The ranges with the holds of the source. */
     private final List<BlobRef> source;
+
+    /** The anchors that are known to list their groups. */
+    private final Set<BlobAddress> listing = new HashSet<>();
 
     /** The blobs that were written for the source. */
     private final List<BlobRef> group;
@@ -77,10 +81,15 @@ final class SharedCopy {
                         anchors,
                         anchor -> store.attributes()
                                 .attributes(anchor.place(), anchor.id())
-                                .thenApply(found -> found.values().stream()
-                                                .mapToLong(Bytes::size)
-                                                .sum()
-                                        < limit));
+                                .thenApply(found -> {
+                                    if (found.containsKey(SharedData.SHARED)) {
+                                        listing.add(anchor);
+                                    }
+                                    return found.values().stream()
+                                                    .mapToLong(Bytes::size)
+                                                    .sum()
+                                            < limit;
+                                }));
     }
 
     /**
@@ -146,8 +155,8 @@ final class SharedCopy {
                                 SharedReference.attribute(ofSource),
                                 found.getOrDefault(SharedReference.attribute(ofSource), Backtrace.SET)));
         Map<String, Bytes> values = new TreeMap<>(Map.of(SharedReference.attribute(name), reference));
-        if (ofSource.equals(SharedData.OWNER)) {
-            values.put(SharedData.SHARED, SharedData.listOf(group));
+        if (ofSource.equals(SharedData.OWNER) && !listing.contains(anchor)) {
+            values.put(SharedData.SHARED, SharedData.listOf(store.repair().isPresent() ? group : List.of()));
         }
         return expected.thenCompose(holds -> attributes.changeAttributes(
                         anchor.place(), anchor.id(), new AttributeChange(holds, values, List.of())))

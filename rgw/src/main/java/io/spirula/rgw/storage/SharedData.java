@@ -82,7 +82,9 @@ public record SharedData(GatewayStore store, AbandonedData abandoned) {
 
     /** Returns the group of an anchor that has had a reference. */
     public static Optional<List<BlobRef>> groupOf(Map<String, Bytes> attributes) {
-        return Optional.ofNullable(attributes.get(SHARED)).map(list -> new Decoder(list).list(BlobRef.CODEC::decode));
+        return Optional.ofNullable(attributes.get(SHARED))
+                .map(list -> new Decoder(list).list(BlobRef.CODEC::decode))
+                .filter(group -> !group.isEmpty());
     }
 
     /** Returns the anchors of all blobs of a version. */

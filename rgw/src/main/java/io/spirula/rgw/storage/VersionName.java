@@ -49,11 +49,13 @@ public record VersionName(Bytes key, String name) {
 
     /** Adds a new mark to a change of the key's row. */
     public RowCompareAndSet mark(RowCompareAndSet change, IdGenerator ids) {
+        return mark(change, ids, ids.steadyNow());
+    }
+
+    /** Adds a mark for an earlier change. A later time would make the mark of a paused commit look stale. */
+    public RowCompareAndSet mark(RowCompareAndSet change, IdGenerator ids, Instant time) {
         return change.put(
                 markCell(),
-                new Encoder(16)
-                        .u64(ids.random().nextLong() | 1)
-                        .time(ids.steadyNow())
-                        .toBytes());
+                new Encoder(16).u64(ids.random().nextLong() | 1).time(time).toBytes());
     }
 }

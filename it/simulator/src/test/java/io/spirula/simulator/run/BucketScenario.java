@@ -19,7 +19,9 @@ import io.spirula.rgw.iam.CredentialLookup;
 import io.spirula.rgw.journal.PoolJournal;
 import io.spirula.rgw.packer.PackMaintenance;
 import io.spirula.rgw.packer.PackSettings;
+import io.spirula.rgw.repair.BucketIndexRepair;
 import io.spirula.rgw.repair.DamagedIndexMonitor;
+import io.spirula.rgw.repair.RepairProgress;
 import io.spirula.rgw.s3.RequestTargetParser;
 import io.spirula.rgw.s3.S3Service;
 import io.spirula.rgw.s3.S3ServiceOptions;
@@ -59,6 +61,8 @@ import org.junit.jupiter.api.BeforeEach;
 abstract class BucketScenario {
     static final Duration PATIENCE = Duration.ofMinutes(5);
     private static final RadosStoreSettings SMALL_SHARDS = RadosStoreSettings.DEFAULT.withShardBytes(12 << 10);
+
+    private static final int PART_BYTES = 4 << 10;
 
     final Simulation simulation = new Simulation(1);
     final SimCluster cluster = new SimCluster(
@@ -106,6 +110,15 @@ abstract class BucketScenario {
 
         Bucket bucket() {
             return requireNonNull(get(layer.buckets().find("", "bkt")));
+        }
+
+        BucketIndexRepair repair() {
+            return new BucketIndexRepair(
+                    layer.metadata().multisite(),
+                    layer.storage(),
+                    layer.ids(),
+                    bucket(),
+                    new RepairProgress(host, progress::add));
         }
 
         /** Starts {@code bucket check}, with options such as "fix" or "doubtful=delete". */
@@ -340,10 +353,10 @@ abstract class BucketScenario {
         MultipartUploads uploads = s3.layer.storage().objects(s3.bucket()).uploads();
         var draft = new NewObjectMetadata("anna", "STANDARD", -1, Bytes.EMPTY, Map.of(), Map::of);
         MultipartUpload upload = get(uploads.start(key, draft, "anna"));
-        List<Bytes> parts = Stream.generate(() -> data(10)).limit(count).toList();
+        List<Bytes> parts = Stream.generate(() -> data(PART_BYTES)).limit(count).toList();
         List<UploadedPart> uploaded = IntStream.range(0, parts.size())
-                .mapToObj(i -> get(
-                        uploads.putPart(key, upload, i + 1, 10, ByteSource.of(parts.get(i)), null, md5 -> Map.of())))
+                .mapToObj(i -> get(uploads.putPart(
+                        key, upload, i + 1, PART_BYTES, ByteSource.of(parts.get(i)), null, md5 -> Map.of())))
                 .toList();
         get(uploads.complete(
                 key, upload, all -> new MultipartUploads.ObjectToAssemble(uploaded, "etag", Map.of()), old -> {}));

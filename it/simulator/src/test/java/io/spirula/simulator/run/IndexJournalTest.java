@@ -7,6 +7,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.it.support.Tier;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.WriteOperation;
+import io.spirula.rgw.journal.JournalStatus;
 import io.spirula.rgw.repair.JournalScrub;
 import io.spirula.rgw.storage.JournalBacklog;
 import io.spirula.rgw.storage.ObjectVersion;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -190,5 +192,35 @@ class IndexJournalTest extends BucketScenario {
         loseIndex();
         assertThat(s3.check("fix")).contains("\"restored_versions\":1").doesNotContain("doubtful");
         assertThat(requireNonNull(find("tagged")).attribute("tag")).isEqualTo("red");
+    }
+
+    @Test
+    void aCommitThatWaitsDuringTheFirstCheckpointIsNoSignOfAnOlderShard() {
+        put("key");
+        awaitJournal();
+        get(s3.layer
+                .storage()
+                .journal(s3.bucket().id())
+                .all()
+                .getFirst()
+                .updateStatus(status -> Optional.of(new JournalStatus(
+                        false, status.coveredUntil(), status.scrubbed(), status.rebuilt(), status.tombstonesFrom()))));
+        Gateway paused = new Gateway();
+        CompletableFuture<Void> verdict = new CompletableFuture<>();
+        var deletion = paused.layer
+                .storage()
+                .objects(paused.bucket())
+                .requiring(() -> verdict)
+                .delete(Bytes.of("key"), null, "anna", _ -> {});
+        awaitJournal();
+        get(s3.layer.storage().journal(s3.bucket().id()).completeIfNeeded());
+        verdict.complete(null);
+        get(deletion);
+        paused.host.crash();
+        packAndCompact();
+        assertThat(get(s3.repair().hasReportOfLostEntries())).isFalse();
+        loseIndex();
+        s3.check("fix");
+        assertThat(find("key")).isNull();
     }
 }

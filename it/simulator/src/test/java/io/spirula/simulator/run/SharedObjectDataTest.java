@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.it.support.Tier;
+import io.spirula.rgw.repair.BucketIndexRepair;
+import io.spirula.rgw.storage.DoubtfulObject;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.rados.GatewayPools;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -145,5 +149,68 @@ class SharedObjectDataTest extends BucketScenario {
         assertContents("/bkt/range", data.slice(2 * piece, piece));
         deleteAndCollect("/bkt/range");
         assertThat(dataObjects()).isEmpty();
+    }
+
+    @Test
+    void aCopyFromAnotherBucketSurvivesTheImmediateLossOfItsDestination() {
+        s3.send("PUT", "/other").expect(200, "a bucket's creation");
+        Bytes data = data(100 << 10);
+        s3.send("PUT", "/other/source", data);
+        copy("/other/source", "/bkt/copy");
+        loseDestination();
+        assertThat(s3.check("fix")).doesNotContain("doubtful");
+        deleteAndCollect("/other/source");
+        assertContents("/bkt/copy", data);
+    }
+
+    @Test
+    void theSharedPartOfALostUploadIsFreed() {
+        put("source");
+        String id = s3.send("POST", "/bkt/unfinished?uploads")
+                .xml("InitiateMultipartUploadResult")
+                .required("UploadId");
+        copy("/bkt/source", "/bkt/unfinished?partNumber=1&uploadId=" + id);
+        deleteAndCollect("/bkt/source");
+        loseIndexAndJournal();
+        assertThat(s3.check("fix")).contains("unclaimed_data");
+        s3.check("fix", "doubtful=delete");
+        collectGarbage();
+        assertThat(dataObjects()).isEmpty();
+    }
+
+    @Test
+    void theDeletionOfUnclaimedPartsLeavesThemToTheirCopy() {
+        s3.send("PUT", "/other").expect(200, "a bucket's creation");
+        putParts("source", 3);
+        copy("/bkt/source", "/other/copy");
+        assertThat(dataObjects()).hasSize(3);
+        journalObjects().forEach(name -> get(pool(GatewayPools.DATA).remove(name)));
+        loseDestination();
+        assertThat(s3.check("fix")).contains("unclaimed_data", "\"num_doubtful_objects\":1");
+        s3.check("fix", "doubtful=delete");
+        collectGarbage();
+        assertContents("/other/copy", stored.get("source"));
+        deleteAndCollect("/other/copy");
+        assertThat(dataObjects()).isEmpty();
+    }
+
+    @Test
+    void theRestorationOfACopyLeavesItsSourceDoubtful() {
+        put("first");
+        awaitJournal();
+        Runnable revert = olderCopyOfShard();
+        setVersioning("Enabled");
+        put("key");
+        s3.send("PUT", "/bkt/key", Bytes.EMPTY, "x-amz-copy-source", "/bkt/key", "x-amz-metadata-directive", "REPLACE")
+                .expect(200, "a copy");
+        awaitJournal();
+        revert.run();
+        assertThat(s3.check("fix", "check-objects")).contains("\"num_doubtful_objects\":2");
+        BucketIndexRepair repair = s3.repair();
+        List<DoubtfulObject> doubts = new ArrayList<>();
+        get(repair.eachDoubtful(Bytes.EMPTY, doubt -> CompletableFuture.completedFuture(doubts.add(doubt))));
+        doubts.removeIf(doubt -> doubt.blobs().getFirst().share() == null);
+        assertThat(get(repair.restore(doubts.getFirst()))).isTrue();
+        assertThat(s3.check()).contains("\"num_doubtful_objects\":1");
     }
 }

@@ -89,6 +89,34 @@ class UncommittedUploadTest extends BucketScenario {
     }
 
     @Test
+    void itsFenceOutlastsTheLossOfTheShard() {
+        CompletableFuture<Void> verdict = new CompletableFuture<>();
+        var upload = pauseUpload(new Gateway(), "key", verdict);
+        collectGarbage();
+        loseIndex();
+        s3.check("fix");
+        verdict.complete(null);
+        assertThatThrownBy(() -> get(upload)).hasMessageContaining("removed as garbage");
+        assertThat(find("key")).isNull();
+    }
+
+    @Test
+    void itsFailureLeavesTheDataToADoubtThatWasRestored() {
+        put("other");
+        CompletableFuture<Void> verdict = new CompletableFuture<>();
+        var upload = pauseUpload(new Gateway(), "key", verdict);
+        simulation.runFor(Duration.ofSeconds(61));
+        s3.check("fix", "check-objects", "doubtful=restore");
+        verdict.completeExceptionally(S3Error.ACCESS_DENIED.exception());
+        assertThatThrownBy(() -> get(upload)).hasCauseInstanceOf(S3Exception.class);
+        assertThat(s3.send("GET", "/bkt/key")
+                        .expect(200, "the restored upload")
+                        .body()
+                        .size())
+                .isEqualTo(17 << 10);
+    }
+
+    @Test
     void itsDataIsKeptAsDoubtfulIfTheShardIsAnOlderCopy() {
         put("old");
         awaitJournal();

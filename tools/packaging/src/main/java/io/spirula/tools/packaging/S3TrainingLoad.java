@@ -25,8 +25,8 @@ import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 
 /**
- * The workload that trains the S3 gateway's AOT caches: small and large objects and bucket listings, in the forms in
- * which common clients send them.
+ * The workload that trains the S3 gateway's AOT caches: small and large objects, their changes, buckets and listings,
+ * in the forms in which common clients send them.
  */
 record S3TrainingLoad(S3User client) {
     static final String ACCESS_KEY = "TRAININGACCESSKEY000";
@@ -63,7 +63,7 @@ record S3TrainingLoad(S3User client) {
         repeat(objects / 2, i -> sendWithoutBody(i, "GET", BUCKET + "/encrypted-" + 2 * i, Map.of()));
     }
 
-    /** Sends about seven requests for each object. The first failure ends the run with an exception. */
+    /** Sends about nine requests for each object. The first failure ends the run with an exception. */
     private void run(int objects) {
         Bytes small = Bytes.zeros(4096);
         Bytes large = Bytes.zeros(9 << 20);
@@ -85,7 +85,36 @@ record S3TrainingLoad(S3User client) {
                 list(i);
             }
         }
-        repeat(objects / 10, i -> sendWithoutBody(i, "DELETE", key(i), Map.of()));
+        repeat(objects / 3, i -> change(i, i % 2 == 0 ? key(i) : BUCKET + "/medium-" + i));
+        repeat(objects / 10, i -> uploadInOnePart(BUCKET + "/parts-" + i, medium));
+        repeat(
+                objects / 10,
+                i -> List.of("PUT", "DELETE")
+                        .forEach(method -> sendWithoutBody(i, method, BUCKET + "-" + i, Map.of())));
+    }
+
+    /** Tags an object, and renames it. */
+    private void change(int form, String path) {
+        send(
+                "PUT",
+                path,
+                Map.of("tagging", ""),
+                Map.of(PAYLOAD, UNSIGNED),
+                Bytes.of("<Tagging><TagSet><Tag><Key>stage</Key><Value>raw</Value></Tag></TagSet></Tagging>"));
+        send("PUT", path + ".copy", Map.of(), Map.of(PAYLOAD, UNSIGNED, "x-amz-copy-source", path), Bytes.EMPTY);
+        sendWithoutBody(form, "DELETE", path, Map.of());
+    }
+
+    private void uploadInOnePart(String path, Bytes data) {
+        String id = last(sendWithoutBody(0, "POST", path, Map.of("uploads", "")), "UploadId");
+        send("PUT", path, Map.of("uploadId", id, "partNumber", "1"), Map.of(PAYLOAD, UNSIGNED), data);
+        send(
+                "POST",
+                path,
+                Map.of("uploadId", id),
+                Map.of(PAYLOAD, UNSIGNED),
+                Bytes.of("<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>"
+                        + ChecksumAlgorithm.MD5.of(data).hex() + "</ETag></Part></CompleteMultipartUpload>"));
     }
 
     private static String key(int number) {
@@ -170,10 +199,10 @@ record S3TrainingLoad(S3User client) {
         return send(method, path, query, headers, Bytes.EMPTY);
     }
 
-    /** Sends a request. Returns the response body of a bucket request, and an empty string for an object request. */
+    /** Sends a request. Returns the response body of a listing or a POST, and otherwise an empty string. */
     private String send(
             String method, String path, Map<String, String> query, Map<String, String> headers, Bytes body) {
         Bytes answer = client.send(method, path, query, headers, body);
-        return path.equals(BUCKET) ? answer.utf8() : "";
+        return path.equals(BUCKET) || method.equals("POST") ? answer.utf8() : "";
     }
 }
