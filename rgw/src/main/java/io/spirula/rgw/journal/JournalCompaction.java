@@ -89,8 +89,8 @@ public record JournalCompaction(PoolJournal journal) {
      * Replaces all segments with a checkpoint from the index. Returns false if another compaction is in the way.
      *
      * @param index returns the index as entries. It is called once the segments to replace are fixed.
-     * @param isRepair whether the segments are damaged. Otherwise their transient entries stay, and a complete journal
-     *     is left alone.
+     * @param isRepair whether the segments are damaged. Otherwise the entries that the index lacks stay, because the
+     *     tombstone of a deletion may not be journaled yet, and a complete journal is left alone.
      * @param losesTombstones whether recent deletions are missing afterwards, so that no earlier upload counts as late
      */
     public CompletableFuture<Boolean> checkpoint(
@@ -104,12 +104,11 @@ public record JournalCompaction(PoolJournal journal) {
                 .thenCompose(begun -> begun.map(head -> {
                             Instant start = now();
                             EntryStream kept = withoutExpired(
-                                            Segment.read(
-                                                    isRepair ? List.of() : run.inputs,
-                                                    journal.blobs(),
-                                                    StoreRepair.RowRange.ALL),
-                                            head)
-                                    .filter(JournalEntry::isTransient);
+                                    Segment.read(
+                                            isRepair ? List.of() : run.inputs,
+                                            journal.blobs(),
+                                            StoreRepair.RowRange.ALL),
+                                    head);
 
                             return run.write(
                                     kept.under(index.get()), true, old -> old.completed(start, losesTombstones));

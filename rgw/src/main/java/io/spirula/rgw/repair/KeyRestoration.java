@@ -231,8 +231,11 @@ final class KeyRestoration {
                                 ? version.modified().isAfter(other.time)
                                 : version.order().compareTo(other.order) < 0);
         if (pack != null && (!isNewer || version.order().equals(lastSlotOrder))) {
-            // The version has left this slot. If the pack's move is not complete, its completion finds that out.
-            return pack.isComplete() && evidence.trustsJournal && !isNewer
+            // The version has left this slot. If it exists, an incomplete move may still take it there.
+            return !isNewer
+                            && evidence.trustsJournal
+                            && (pack.isComplete()
+                                    || !requireNonNull(other).order.equals(version.order()))
                     ? discard(recorded.data(), null)
                     : CompletableFuture.allOf();
         }

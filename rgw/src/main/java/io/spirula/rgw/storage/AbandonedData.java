@@ -98,17 +98,17 @@ public final class AbandonedData {
                 .thenCompose(x -> AsyncLoop.each(
                         reservation.isOfPacks() ? reservation.allIds() : List.<String>of(),
                         PARALLEL,
-                        id -> queueIfIncomplete(bucketId, new BlobAddress(reservation.place(), id))))
+                        id -> queueIfPresent(bucketId, new BlobAddress(reservation.place(), id))))
                 .thenCompose(x -> unlessDeleted(
                         bucketId, index(bucketId).read(Bytes.EMPTY, List.of()).thenApply(cells -> false), true))
                 .thenCompose(isDeleted -> isDeleted ? storage.journal(bucketId).remove() : CompletableFuture.allOf());
     }
 
     /** A pack may have arrived after its task has ended, or has been lost with a shard. */
-    private CompletableFuture<Void> queueIfIncomplete(String bucketId, BlobAddress pack) {
+    private CompletableFuture<Void> queueIfPresent(String bucketId, BlobAddress pack) {
         PackStore packs = new PackStore(store);
         return packs.state(pack)
-                .thenCompose(found -> found.filter(state -> !state.isComplete()).isEmpty()
+                .thenCompose(found -> found.isEmpty()
                         ? completedFuture(true)
                         : unlessDeleted(
                                 bucketId,
@@ -166,10 +166,9 @@ public final class AbandonedData {
                     : reference.isEmpty()) {
                 return completedFuture(Optional.empty());
             }
-            return journal.holder(key, Set.of(first.hold()))
+            return journal.doubt(key, first.hold())
                     .thenCompose(journaled -> journaled.isPresent()
-                            ? completedFuture(journaled.map(
-                                    version -> DoubtfulObject.of(key, DoubtfulObject.Reason.MISSING_IN_INDEX, version)))
+                            ? completedFuture(journaled)
                             : mayHaveLost(
                                             journal,
                                             key,

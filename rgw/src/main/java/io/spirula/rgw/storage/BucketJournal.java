@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -102,12 +103,33 @@ public record BucketJournal(
 
     /** Returns the version of a key that has some data according to the journal. */
     public CompletableFuture<Optional<RecordedVersion>> holder(Bytes key, Set<String> holds) {
-        List<RecordedVersion> found = new ArrayList<>();
+        return find(
+                key,
+                entry -> Optional.ofNullable(RecordedVersion.of(entry))
+                        .filter(version ->
+                                version.data().stream().map(BlobRef::hold).anyMatch(holds::contains)));
+    }
+
+    /** Returns the doubt about some data that the index lacks, if the journal has it in a version or as garbage. */
+    CompletableFuture<Optional<DoubtfulObject>> doubt(Bytes key, String hold) {
+        return find(
+                key,
+                entry -> Optional.ofNullable(RecordedVersion.of(entry))
+                        .filter(version -> version.holds(hold))
+                        .map(version -> DoubtfulObject.of(key, DoubtfulObject.Reason.MISSING_IN_INDEX, version))
+                        .or(() -> Optional.ofNullable(JournaledGarbage.of(entry))
+                                .map(JournaledGarbage::blobs)
+                                // Copies may share these blobs, so they must be released together.
+                                .filter(blobs -> blobs.size() > 1
+                                        && blobs.stream().map(BlobRef::hold).anyMatch(hold::equals))
+                                .map(blobs -> DoubtfulObject.ofUnclaimed(key, blobs))));
+    }
+
+    private <T> CompletableFuture<Optional<T>> find(Bytes key, Function<JournalEntry, Optional<T>> match) {
+        List<T> found = new ArrayList<>();
         return read(StoreRepair.RowRange.of(key, key))
                 .thenCompose(row -> row.eachPage(page -> completedFuture(found.addAll(page.stream()
-                        .flatMap(entry -> Stream.ofNullable(RecordedVersion.of(entry)))
-                        .filter(version ->
-                                version.data().stream().map(BlobRef::hold).anyMatch(holds::contains))
+                        .flatMap(entry -> match.apply(entry).stream())
                         .toList()))))
                 .thenApply(x -> found.stream().findFirst());
     }

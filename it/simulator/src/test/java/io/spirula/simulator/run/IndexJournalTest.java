@@ -195,9 +195,19 @@ class IndexJournalTest extends BucketScenario {
     }
 
     @Test
-    void aCommitThatWaitsDuringTheFirstCheckpointIsNoSignOfAnOlderShard() {
+    void theFirstCheckpointKeepsTheRestrictionOfAVersionThatIsBeingDeleted() {
         put("key");
+        get(restrict(s3, "key"));
         awaitJournal();
+        forgetCheckpoint();
+        s3.send("DELETE", "/bkt/key").expect(204, "a deletion");
+        get(s3.layer.storage().journal(s3.bucket().id()).completeIfNeeded());
+        loseIndexAndBacklog();
+        s3.check("fix");
+        assertThat(requireNonNull(find("key")).hasLock()).isTrue();
+    }
+
+    private void forgetCheckpoint() {
         get(s3.layer
                 .storage()
                 .journal(s3.bucket().id())
@@ -205,6 +215,13 @@ class IndexJournalTest extends BucketScenario {
                 .getFirst()
                 .updateStatus(status -> Optional.of(new JournalStatus(
                         false, status.coveredUntil(), status.scrubbed(), status.rebuilt(), status.tombstonesFrom()))));
+    }
+
+    @Test
+    void aCommitThatWaitsDuringTheFirstCheckpointIsNoSignOfAnOlderShard() {
+        put("key");
+        awaitJournal();
+        forgetCheckpoint();
         Gateway paused = new Gateway();
         CompletableFuture<Void> verdict = new CompletableFuture<>();
         var deletion = paused.layer
