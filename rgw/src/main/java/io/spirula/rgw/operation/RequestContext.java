@@ -414,11 +414,15 @@ public record RequestContext(
             ObjectVersion edited = allowed;
         }
         LatestAttempt attempt = new LatestAttempt();
-        return objects(() -> attempt.edited).update(key(), versionId(), present -> {
+        UnaryOperator<ObjectVersion> checked = present -> {
             S3Error.OPERATION_ABORTED.throwUnless(present.order().equals(allowed.order()));
             attempt.edited = present;
             return edit.apply(present);
-        });
+        };
+        BucketObjects objects = objects(() -> attempt.edited);
+        return versionId() == null
+                ? objects.updateCurrent(key(), allowed, checked)
+                : objects.update(key(), versionId(), checked);
     }
 
     /**

@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.AttemptOutcome;
+import io.spirula.common.stream.FutureFailures;
 import io.spirula.common.stream.LoopStep;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -395,48 +397,53 @@ record BucketIndex(
      */
     CompletableFuture<DeleteResult> delete(
             Bytes key, @Nullable String id, RequiredVersionPosition rank, Consumer<@Nullable ObjectVersion> condition) {
-        return change(key, (stored, row, removedNull) -> {
-            if (stored == null || row == null) {
-                condition.accept(null);
-                return CompletableFuture.completedFuture(AttemptOutcome.done(new DeleteResult(null, null)));
-            }
-            RowCompareAndSet change = new RowCompareAndSet(key).expect(BucketIndexEntry.CELL, stored);
-            if (id == null || row.current().id().equals(id)) {
-                condition.accept(row.current());
-                if (id == null && (!row.current().isNull() || row.current().hasLock())) {
-                    // The request began before versioning was enabled, and must not delete a version permanently.
-                    throw S3Error.OPERATION_ABORTED.exception();
-                }
-                return deleteCurrent(key, row, rank, change);
-            }
-            S3Error.PRECONDITION_FAILED.throwIf(rank == RequiredVersionPosition.ONLY);
-            return older(key, stored, id)
-                    .thenCompose(read -> read.andThen(found -> {
-                        ObjectVersion version = found.version();
-                        condition.accept(version);
-                        if (version == null) {
-                            return CompletableFuture.completedFuture(AttemptOutcome.done(new DeleteResult(null, null)));
+        return retrying(
+                key,
+                isFirst -> table.readHead(key).thenCompose(head -> {
+                    Bytes stored = head.current();
+                    BucketIndexEntry row = BucketIndexEntry.of(stored);
+                    if (stored == null || row == null) {
+                        condition.accept(null);
+                        return CompletableFuture.completedFuture(AttemptOutcome.done(new DeleteResult(null, null)));
+                    }
+                    RowCompareAndSet change = new RowCompareAndSet(key).expect(BucketIndexEntry.CELL, stored);
+                    if (id == null || row.current().id().equals(id)) {
+                        condition.accept(row.current());
+                        if (id == null
+                                && (!row.current().isNull() || row.current().hasLock())) {
+                            // The request began before versioning was enabled, and must not delete a version
+                            // permanently.
+                            throw S3Error.OPERATION_ABORTED.exception();
                         }
-                        change.remove(found.cell(), found.stored());
-                        if (version.isNull()) {
-                            change.put(BucketIndexEntry.CELL, new BucketIndexEntry(row.current(), "").toBytes());
-                        }
-                        return remove(version, change);
-                    }));
-        });
+                        return deleteCurrent(row, head.noncurrent(), rank, change);
+                    }
+                    S3Error.PRECONDITION_FAILED.throwIf(rank == RequiredVersionPosition.ONLY);
+                    return older(key, stored, id)
+                            .thenCompose(read -> read.andThen(found -> {
+                                ObjectVersion version = found.version();
+                                condition.accept(version);
+                                if (version == null) {
+                                    return CompletableFuture.completedFuture(
+                                            AttemptOutcome.done(new DeleteResult(null, null)));
+                                }
+                                change.remove(found.cell(), found.stored());
+                                if (version.isNull()) {
+                                    change.put(
+                                            BucketIndexEntry.CELL, new BucketIndexEntry(row.current(), "").toBytes());
+                                }
+                                return remove(version, change);
+                            }));
+                }));
     }
 
     /** Removes the current version. The next older one takes its place. */
     private CompletableFuture<AttemptOutcome<DeleteResult>> deleteCurrent(
-            Bytes key, BucketIndexEntry row, RequiredVersionPosition rank, RowCompareAndSet change) {
-        S3Error.PRECONDITION_FAILED.throwIf(rank == RequiredVersionPosition.OLDER);
-        return table.scanUpTo(TableSection.VERSION, key, Bytes.EMPTY, key, 1).thenCompose(page -> {
-            S3Error.PRECONDITION_FAILED.throwIf(
-                    rank == RequiredVersionPosition.ONLY && !page.entries().isEmpty());
-            BucketIndexEntry rest = row.withoutCurrent(page, change);
-            change.set(BucketIndexEntry.CELL, rest == null ? null : rest.toBytes());
-            return remove(row.current(), change);
-        });
+            BucketIndexEntry row, List<Table.Entry> older, RequiredVersionPosition rank, RowCompareAndSet change) {
+        S3Error.PRECONDITION_FAILED.throwIf(
+                rank == RequiredVersionPosition.OLDER || rank == RequiredVersionPosition.ONLY && !older.isEmpty());
+        BucketIndexEntry rest = row.withoutCurrent(new Table.Page(older, false), change);
+        change.set(BucketIndexEntry.CELL, rest == null ? null : rest.toBytes());
+        return remove(row.current(), change);
     }
 
     private CompletableFuture<AttemptOutcome<DeleteResult>> remove(ObjectVersion version, RowCompareAndSet change) {
@@ -454,7 +461,25 @@ record BucketIndex(
      * Changes a version like {@link #update(Bytes, String, MetadataEdit)}, and releases blobs that the edit replaces.
      */
     CompletableFuture<ObjectVersion> update(Bytes key, @Nullable String id, MetadataEdit edit, List<BlobRef> released) {
-        return change(key, (stored, row, removedNull) -> {
+        return change(key, updating(key, id, released, edit));
+    }
+
+    /**
+     * Changes the current version. The first attempt needs no read, because it expects what the caller has just found.
+     */
+    CompletableFuture<ObjectVersion> updateCurrent(Bytes key, ObjectVersion found, MetadataEdit edit) {
+        KeyUpdateAttempt<ObjectVersion> attempt = updating(key, null, List.of(), edit);
+        BucketIndexEntry row = new BucketIndexEntry(found, "");
+        return retrying(
+                key,
+                isFirst -> isFirst
+                        ? FutureFailures.attempt(() -> attempt.run(row.toBytes(), row, null))
+                        : once(key, attempt));
+    }
+
+    private KeyUpdateAttempt<ObjectVersion> updating(
+            Bytes key, @Nullable String id, List<BlobRef> released, MetadataEdit edit) {
+        return (stored, row, removedNull) -> {
             RowCompareAndSet change = new RowCompareAndSet(key).expect(BucketIndexEntry.CELL, stored);
             if (row != null && (id == null || row.current().id().equals(id))) {
                 ObjectVersion edited = edit(row.current(), edit, change);
@@ -473,7 +498,7 @@ record BucketIndex(
                         return commit(
                                 new VersionChange(ObjectChangeKind.UPDATED, version, edited, released, change), edited);
                     }));
-        });
+        };
     }
 
     /**
@@ -617,13 +642,19 @@ record BucketIndex(
      * gateway queues its updates of that key, so that no update starves.
      */
     private <T> CompletableFuture<T> change(Bytes key, KeyUpdateAttempt<T> attempt) {
-        if (queues.hasQueue(key)) {
-            return queues.add(key, () -> repeat(number -> once(key, attempt)));
-        }
-        return once(key, attempt)
-                .thenCompose(first -> first instanceof AttemptOutcome.Done<T>(T result)
-                        ? CompletableFuture.completedFuture(result)
-                        : queues.add(key, () -> repeat(number -> once(key, attempt))));
+        return retrying(key, isFirst -> once(key, attempt));
+    }
+
+    /** @param attempt gets true unless the key has had a conflict */
+    private <T> CompletableFuture<T> retrying(
+            Bytes key, Function<Boolean, CompletableFuture<AttemptOutcome<T>>> attempt) {
+        Supplier<CompletableFuture<T>> queued = () -> queues.add(key, () -> repeat(number -> attempt.apply(false)));
+        return queues.hasQueue(key)
+                ? queued.get()
+                : attempt.apply(true)
+                        .thenCompose(first -> first instanceof AttemptOutcome.Done<T>(T result)
+                                ? completedFuture(result)
+                                : queued.get());
     }
 
     private <T> CompletableFuture<AttemptOutcome<T>> once(Bytes key, KeyUpdateAttempt<T> attempt) {

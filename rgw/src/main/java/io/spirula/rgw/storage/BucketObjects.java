@@ -492,6 +492,12 @@ public final class BucketObjects {
         return index.update(key, versionId, (version, change) -> edit.apply(version));
     }
 
+    /** Updates the current version like {@link #update}, and saves a read if that is still the one that was found. */
+    public CompletableFuture<ObjectVersion> updateCurrent(
+            Bytes key, ObjectVersion found, UnaryOperator<ObjectVersion> edit) {
+        return index.updateCurrent(key, found, (version, change) -> edit.apply(version));
+    }
+
     /** Wraps a version's data key with the primary key, if the version exists. Events and other zones are not told. */
     public CompletableFuture<Void> rewrap(Bytes key, String versionId, KeySet keys) {
         return storage.unobservedIndex(bucket)

@@ -1,6 +1,7 @@
 package io.spirula.rgw.store;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.store.Table.Page;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -54,5 +55,10 @@ public interface ForwardingTable extends Table {
     @Override
     default CompletableFuture<Void> flushSummary() {
         return table().flushSummary();
+    }
+
+    @Override
+    default CompletableFuture<RowHead> readHead(Bytes row) {
+        return table().readHead(row);
     }
 }

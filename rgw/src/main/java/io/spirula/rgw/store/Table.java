@@ -130,6 +130,24 @@ public interface Table {
     CompletableFuture<VersionPage> scanVersions(Bytes fromRow, Bytes fromColumn, int max);
 
     /**
+     * The first entries of a row.
+     *
+     * @param current its entry in {@link TableSection#CURRENT}, if it has one
+     * @param noncurrent its first entry in {@link TableSection#VERSION}, if it has one, as of the same moment or a
+     *     later one
+     */
+    record RowHead(@Nullable Bytes current, List<Entry> noncurrent) {}
+
+    default CompletableFuture<RowHead> readHead(Bytes row) {
+        CellAddress cell = new CellAddress(TableSection.CURRENT);
+        return read(row, List.of(cell))
+                .thenCompose(cells -> cells.isEmpty()
+                        ? CompletableFuture.completedFuture(new RowHead(null, List.of()))
+                        : scanUpTo(TableSection.VERSION, row, Bytes.EMPTY, row, 1)
+                                .thenApply(page -> new RowHead(cells.get(cell), page.entries())));
+    }
+
+    /**
      * Atomically applies a change of one row if all its preconditions hold. Returns false, and changes nothing, if one
      * does not. If the future fails, the change may have been applied.
      */

@@ -1,6 +1,7 @@
 package io.spirula.rgw.store;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.store.Table.Page;
 import io.spirula.rgw.stream.UserThrottle;
 import java.util.Collection;
 import java.util.Map;
@@ -63,5 +64,10 @@ public record ThrottledTable(Table table, UserThrottle throttle) implements Tabl
     @Override
     public CompletableFuture<Void> flushSummary() {
         return throttle.call(0, table::flushSummary);
+    }
+
+    @Override
+    public CompletableFuture<RowHead> readHead(Bytes row) {
+        return throttle.call(2 * pageBytes(1), () -> table.readHead(row));
     }
 }

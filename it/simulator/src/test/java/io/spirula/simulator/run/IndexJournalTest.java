@@ -200,7 +200,7 @@ class IndexJournalTest extends BucketScenario {
         get(restrict(s3, "key"));
         awaitJournal();
         forgetCheckpoint();
-        s3.send("DELETE", "/bkt/key").expect(204, "a deletion");
+        get(objects().delete(Bytes.of("key"), "null", "anna", _ -> {}));
         get(s3.layer.storage().journal(s3.bucket().id()).completeIfNeeded());
         loseIndexAndBacklog();
         s3.check("fix");

@@ -1,5 +1,6 @@
 package io.spirula.simulator.run;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
@@ -189,7 +190,7 @@ class SharedObjectDataTest extends BucketScenario {
         assertThat(s3.check("fix")).contains("unclaimed_data", "\"num_doubtful_objects\":1");
         s3.check("fix", "doubtful=delete");
         collectGarbage();
-        assertContents("/other/copy", stored.get("source"));
+        assertContents("/other/copy", requireNonNull(stored.get("source")));
         deleteAndCollect("/other/copy");
         assertThat(dataObjects()).isEmpty();
     }

@@ -10,6 +10,8 @@ import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Summarized;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.Table.Entry;
+import io.spirula.rgw.store.Table.Page;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.VersionPage;
 import io.spirula.rgw.store.rados.omap.OmapKeys;
@@ -159,9 +161,7 @@ record RadosTable(RadosStoreContext context, Supplier<ShardMap> map) implements 
             ShardMap shards = map.get();
             TableScan scan = new TableScan(section, fromRow, fromColumn, max, shards.entryBytes.get(section));
             scan.usesSummary = usesSummary;
-            Bytes prefix = lastRow != null && fromRow.equals(lastRow)
-                    ? OmapKeys.of(fromRow, new CellAddress(section))
-                    : scan.prefix();
+            Bytes prefix = scan.prefix(lastRow != null && fromRow.equals(lastRow));
             BooleanSupplier hasPassed = () -> lastRow != null && scan.row().compareTo(lastRow) > 0;
             Function<TableShard, CompletableFuture<AttemptOutcome<Boolean>>> read = shard -> shards.objects()
                     .list(shard.object, scan.after(), prefix, scan.wanted())
@@ -198,13 +198,34 @@ record RadosTable(RadosStoreContext context, Supplier<ShardMap> map) implements 
 
     @Override
     public CompletableFuture<VersionPage> scanVersions(Bytes fromRow, Bytes fromColumn, int max) {
+        return scanVersions(fromRow, fromColumn, max, false);
+    }
+
+    /** Takes one read, because each one waits for the shard's write in flight. */
+    @Override
+    public CompletableFuture<RowHead> readHead(Bytes row) {
+        return scanVersions(row, Bytes.EMPTY, 1, true).thenCompose(page -> {
+            List<Entry> entries = page.entries();
+            ScanPosition next = page.next();
+            if (entries.isEmpty() || !entries.getFirst().column().isEmpty()) {
+                return CompletableFuture.completedFuture(new RowHead(null, List.of()));
+            }
+            return entries.size() == 1 && next != null && next.row().equals(row)
+                    ? Table.super.readHead(row)
+                    : CompletableFuture.completedFuture(
+                            new RowHead(entries.getFirst().value(), entries.subList(1, entries.size())));
+        });
+    }
+
+    private CompletableFuture<VersionPage> scanVersions(Bytes fromRow, Bytes fromColumn, int max, boolean ofOneRow) {
         return context.call(() -> {
             ShardMap shards = map.get();
             var current = new TableScan(
                     TableSection.CURRENT, fromRow, Bytes.EMPTY, max, shards.entryBytes.get(TableSection.CURRENT));
             var noncurrent = new TableScan(
                     TableSection.VERSION, fromRow, fromColumn, max, shards.entryBytes.get(TableSection.VERSION));
-            List<ShardOmapStore.PageRequest> requests = List.of(current.request(), noncurrent.request());
+            List<ShardOmapStore.PageRequest> requests =
+                    List.of(current.request(ofOneRow), noncurrent.request(ofOneRow));
             return onShard(
                     shards,
                     fromRow,

@@ -1,6 +1,7 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableRevision;
 import io.spirula.rgw.store.TableSection;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class TableScan {
     private static final long PRESUMED_BYTES = 16 << 10;
 
+    private final TableSection kind;
     private final byte section;
     private final int max;
     private final long presumedBytes;
@@ -46,6 +48,7 @@ final class TableScan {
         if (max <= 0) {
             throw new IllegalArgumentException("the page size of a scan must be positive, but is " + max);
         }
+        kind = section;
         this.section = section.code();
         this.max = max;
         presumedBytes = presumed == null ? PRESUMED_BYTES : presumed;
@@ -62,8 +65,8 @@ final class TableScan {
         return after;
     }
 
-    Bytes prefix() {
-        return Bytes.wrap(new byte[] {section});
+    Bytes prefix(boolean ofOneRow) {
+        return ofOneRow ? OmapKeys.of(row, new CellAddress(kind)) : Bytes.wrap(new byte[] {section});
     }
 
     /** Returns how many entries to request from the next omap read, so that the reply roughly fills the page. */
@@ -128,8 +131,8 @@ final class TableScan {
     }
 
     /** Returns the omap read with which the scan continues. */
-    ShardOmapStore.PageRequest request() {
-        return new ShardOmapStore.PageRequest(after, prefix(), wanted());
+    ShardOmapStore.PageRequest request(boolean ofOneRow) {
+        return new ShardOmapStore.PageRequest(after, prefix(ofOneRow), wanted());
     }
 
     /** Returns the result of a single omap read, as if the section ended with that shard. */
