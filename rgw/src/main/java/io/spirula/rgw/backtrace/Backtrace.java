@@ -20,7 +20,7 @@ public record Backtrace(Map<String, Bytes> attributes) {
     /** Says that the index does not have the blob. Of its values, only {@link #BY_DELETION} has a further meaning. */
     public static final String DELETED = "rgw.deleted";
 
-    /** Says that a rebuild has used the blob, so that its failed upload must not remove it. */
+    /** Says that a repair has used the blob, so that only a release may remove it. */
     public static final String KEPT = "rgw.kept";
 
     /** Stood in for a pending mark by its removal, which works in a full pool. */

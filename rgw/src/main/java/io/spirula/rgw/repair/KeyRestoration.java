@@ -251,13 +251,18 @@ final class KeyRestoration {
         }
         boolean isLate = isNewer
                 && !version.modified().isBefore(evidence.lateFrom)
-                && !(version.isNull()
-                        && nullVersion != null
-                        && (nullVersion.version().hasLock()
-                                // A version that has changed long after the upload was not replaced by it.
-                                || other != null
-                                        && other.time.isAfter(version.modified().plus(LostEntrySearch.COMMIT_TIME))));
+                && !(version.isNull() && keepsNullVersion(version.modified()));
         return keep(found, () -> isLate ? restore(recorded, false) : doubt(found));
+    }
+
+    /** A version that has changed after an upload was not replaced by it. A move into a pack can overlap the upload. */
+    private boolean keepsNullVersion(Instant uploaded) {
+        ObjectVersion version = nullVersion == null ? null : nullVersion.version();
+        return version != null
+                && (version.hasLock()
+                        || requireNonNull(known.get("null"))
+                                .time
+                                .isAfter(uploaded.plusSeconds(version.isSmall() ? 10 : 1)));
     }
 
     /** The request that has written the data may still be running, and must neither commit nor remove it. */

@@ -56,7 +56,7 @@ final class LostEntrySearch {
     private static final int PARALLEL = 32;
 
     /** The age up to which an upload or a copy that has recorded its version is expected to commit it. */
-    static final Duration COMMIT_TIME = Duration.ofMinutes(1);
+    private static final Duration COMMIT_TIME = Duration.ofMinutes(1);
 
     private final ObjectStorage storage;
     private final GatewayStore store;

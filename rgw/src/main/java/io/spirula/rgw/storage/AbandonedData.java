@@ -14,7 +14,6 @@ import io.spirula.rgw.backtrace.BlobOwner;
 import io.spirula.rgw.journal.JournalStatus;
 import io.spirula.rgw.pack.PackStore;
 import io.spirula.rgw.pack.PackTask;
-import io.spirula.rgw.store.AttributeChange;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
@@ -27,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -123,7 +123,7 @@ public final class AbandonedData {
     private CompletableFuture<Void> cancel(String bucketId, Bytes key, BlobRef data) {
         return unlessDeleted(bucketId, fence(bucketId, key, data).thenApply(x -> false), true)
                 .thenCompose(isDeleted ->
-                        isDeleted ? remove(List.of(data)) : removeFenced(bucketId, key, List.of(data), false));
+                        isDeleted ? remove(List.of(data), true) : removeFenced(bucketId, key, List.of(data), false));
     }
 
     /** Keeps an upload or a copy from committing. */
@@ -147,7 +147,7 @@ public final class AbandonedData {
                                         ? completedFuture(Optional.<DoubtfulObject>empty())
                                         : doubt(bucketId, key, data))
                                 .thenCompose(doubt -> doubt.isEmpty()
-                                        ? remove(data)
+                                        ? remove(data, isDeleted)
                                         : index(bucketId)
                                                 .commit(doubt.get()
                                                         .addTo(new RowCompareAndSet(key))
@@ -162,38 +162,36 @@ public final class AbandonedData {
         return store.attributes().attributes(first.place(), first.id()).thenCompose(attributes -> {
             Optional<SharedReference> reference = SharedReference.find(attributes, first.hold());
             if (first.share() == null
-                    ? attributes.isEmpty() || attributes.containsKey(SharedData.RELEASED)
+                    ? attributes.isEmpty()
+                            || attributes.containsKey(SharedData.RELEASED)
+                            || attributes.containsKey(Backtrace.DELETED)
                     : reference.isEmpty()) {
                 return completedFuture(Optional.empty());
             }
+            boolean isKept = reference.map(SharedReference::isKept).orElse(attributes.containsKey(Backtrace.KEPT));
+            List<BlobRef> all = reference
+                    .map(SharedReference::ranges)
+                    .or(() -> SharedData.groupOf(attributes))
+                    .orElse(data);
+            Supplier<CompletableFuture<Optional<DoubtfulObject>>> list = () -> reference
+                    .map(found -> completedFuture(found.recorded()))
+                    .orElseGet(() -> uploaded(store, first))
+                    .thenApply(recorded -> Optional.of(recorded.map(version ->
+                                    DoubtfulObject.of(key, DoubtfulObject.Reason.CHANGE_INTERRUPTED, version))
+                            .orElseGet(() -> DoubtfulObject.ofUnclaimed(key, all))));
             return journal.doubt(key, first.hold())
                     .thenCompose(journaled -> journaled.isPresent()
                             ? completedFuture(journaled)
-                            : mayHaveLost(
-                                            journal,
-                                            key,
-                                            reference.map(SharedReference::time).orElse(Instant.MAX))
-                                    .thenCompose(mayHaveLost -> {
-                                        if (!mayHaveLost) {
-                                            return completedFuture(Optional.empty());
-                                        }
-                                        return reference.isPresent()
-                                                ? completedFuture(reference
-                                                        .flatMap(SharedReference::recorded)
-                                                        .map(copy -> DoubtfulObject.of(
-                                                                key, DoubtfulObject.Reason.CHANGE_INTERRUPTED, copy)))
-                                                : uploaded(store, first)
-                                                        .thenApply(upload ->
-                                                                Optional.of(upload.map(version -> DoubtfulObject.of(
-                                                                                key,
-                                                                                DoubtfulObject.Reason
-                                                                                        .CHANGE_INTERRUPTED,
-                                                                                version))
-                                                                        .orElseGet(() -> DoubtfulObject.ofUnclaimed(
-                                                                                key,
-                                                                                SharedData.groupOf(attributes)
-                                                                                        .orElse(data)))));
-                                    }));
+                            : (isKept
+                                            ? completedFuture(true)
+                                            : mayHaveLost(
+                                                    journal,
+                                                    key,
+                                                    reference
+                                                            .map(SharedReference::time)
+                                                            .orElse(Instant.MAX)))
+                                    .thenCompose(mayHaveLost ->
+                                            mayHaveLost ? list.get() : completedFuture(Optional.empty())));
         });
     }
 
@@ -239,23 +237,30 @@ public final class AbandonedData {
 
     /**
      * Removes unused blobs, or withdraws a reference. The attributes are read last, because a release sets them first.
+     *
+     * @param isDeleted whether the bucket is deleted, so that no repair can have restored the data meanwhile
      */
-    CompletableFuture<Void> remove(List<BlobRef> data) {
+    CompletableFuture<Void> remove(List<BlobRef> data, boolean isDeleted) {
         return AsyncLoop.each(
                 data,
-                blob -> blob.share() != null
-                        ? store.attributes()
-                                .changeAttributes(
-                                        blob.place(),
-                                        blob.id(),
-                                        new AttributeChange(
-                                                Map.of(), Map.of(), List.of(SharedReference.attribute(blob.hold()))))
-                        : store.attributes()
-                                .attributes(blob.place(), blob.id())
-                                .thenCompose(attributes -> attributes.containsKey(SharedData.SHARED)
-                                                || attributes.containsKey(SharedData.RELEASED)
-                                        ? completedFuture(false)
-                                        : SharedData.removeUnused(store, blob)));
+                blob -> store.attributes().attributes(blob.place(), blob.id()).thenCompose(attributes -> {
+                    if (blob.share() != null) {
+                        return SharedReference.find(attributes, blob.hold())
+                                .filter(reference -> isDeleted || !reference.isKept())
+                                .map(reference -> store.attributes()
+                                        .changeAttributes(blob.place(), blob.id(), reference.withdrawal()))
+                                .orElseGet(() -> completedFuture(false));
+                    }
+                    boolean isUnused =
+                            !attributes.containsKey(SharedData.SHARED) && !attributes.containsKey(SharedData.RELEASED);
+                    return (isUnused
+                                            && !isDeleted
+                                            && !attributes.isEmpty()
+                                            && store.repair().isPresent()
+                                    ? SharedData.claimUnused(store, blob)
+                                    : completedFuture(isUnused))
+                            .thenCompose(held -> held ? SharedData.removeUnused(store, blob) : completedFuture(false));
+                }));
     }
 
     /**

@@ -297,7 +297,7 @@ public final class BlobMover {
                                         isRefused ? made : List.<Copy>of(),
                                         copy -> storage.garbageCollector()
                                                 .abandoned()
-                                                .remove(List.of(copy.to))
+                                                .remove(List.of(copy.to), false)
                                                 .thenRun(copy.settle))))
                 .thenCompose(x -> failedFuture(cause));
     }

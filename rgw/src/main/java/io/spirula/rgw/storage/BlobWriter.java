@@ -16,13 +16,11 @@ import io.spirula.rgw.checksum.RunningChecksum;
 import io.spirula.rgw.crypt.ChunkCipher;
 import io.spirula.rgw.crypt.StreamEncryptor;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.store.AttributeChange;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.BufferRetention;
 import io.spirula.rgw.stream.WorkerPool;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -294,13 +292,8 @@ final class BlobWriter {
          * one stays for garbage collection.
          */
         private CompletableFuture<Boolean> remove() {
-            var claim = new AttributeChange(
-                    Map.of(Backtrace.KEPT, Bytes.EMPTY, SharedData.SHARED, Bytes.EMPTY),
-                    Map.of(Backtrace.DELETED, Backtrace.SET),
-                    List.of());
-            return (hasRecord
-                            ? store.driver().attributes().changeAttributes(place, planned.id(), claim)
-                            : completedFuture(true))
+
+            return (hasRecord ? SharedData.claimUnused(store.driver(), planned) : completedFuture(true))
                     .thenCompose(held -> !held || pieces == 0
                             ? completedFuture(held)
                             : hasFailedWrite && pieces > 1

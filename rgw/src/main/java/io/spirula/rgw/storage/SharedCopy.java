@@ -108,24 +108,24 @@ final class SharedCopy {
         Bytes recorded = copy == null || !isRepairable ? Bytes.EMPTY : RecordedVersion.CODEC.toBytes(copy);
         List<BlobRef> ranges = copy == null && isRepairable ? blobs() : List.of();
         UncommittedData data = new UncommittedData(name, now.plus(GarbageEntry.LONGEST_UPLOAD), ids);
-        Map<BlobAddress, Bytes> added = new LinkedHashMap<>();
+        Map<BlobAddress, SharedReference> added = new LinkedHashMap<>();
         return AsyncLoop.each(SharedData.byAnchor(source).entrySet(), ofAnchor -> {
                     BlobAddress anchor = ofAnchor.getKey();
-                    Bytes reference = new SharedReference(
-                                    name,
-                                    bucketId,
-                                    key,
-                                    now,
-                                    SharedReference.piecesOf(ofAnchor.getValue()),
-                                    recorded,
-                                    ranges)
-                            .toBytes();
+                    var reference = new SharedReference(
+                            name,
+                            bucketId,
+                            key,
+                            now,
+                            SharedReference.piecesOf(ofAnchor.getValue()),
+                            recorded,
+                            ranges,
+                            false);
                     added.put(anchor, reference);
                     return (isRepairable
                                     ? new RepairRecords(store, bucketId).addSource(anchor.id())
                                     : completedFuture(false))
                             .thenCompose(x ->
-                                    add(anchor, ofAnchor.getValue().getFirst().hold(), reference));
+                                    add(anchor, ofAnchor.getValue().getFirst().hold(), reference.toBytes()));
                 })
                 .thenCompose(x -> use.apply(data))
                 .exceptionallyCompose(error -> background
@@ -134,7 +134,11 @@ final class SharedCopy {
                                 () -> data.isRefused(error, store.table(Bucket.tableOf(bucketId)), key)
                                         .thenCompose(isRefused -> AsyncLoop.each(
                                                 isRefused ? added.entrySet() : Set.of(),
-                                                each -> withdraw(each.getKey(), each.getValue()))))
+                                                each -> store.attributes()
+                                                        .changeAttributes(
+                                                                each.getKey().place(),
+                                                                each.getKey().id(),
+                                                                each.getValue().withdrawal()))))
                         .thenCompose(x -> failedFuture(error)));
     }
 
@@ -144,11 +148,13 @@ final class SharedCopy {
      */
     private CompletableFuture<Void> add(BlobAddress anchor, String ofSource, Bytes reference) {
         BlobAttributes attributes = store.attributes();
+        Map<String, Bytes> ofOwner =
+                new TreeMap<>(Map.of(SharedData.RELEASED, Bytes.EMPTY, Backtrace.DELETED, Bytes.EMPTY));
+        if (group.size() > 1) {
+            ofOwner.put(Backtrace.KEPT, Bytes.EMPTY);
+        }
         CompletableFuture<Map<String, Bytes>> expected = ofSource.equals(SharedData.OWNER)
-                ? completedFuture(
-                        group.size() > 1
-                                ? Map.of(SharedData.RELEASED, Bytes.EMPTY, Backtrace.KEPT, Bytes.EMPTY)
-                                : Map.of(SharedData.RELEASED, Bytes.EMPTY))
+                ? completedFuture(ofOwner)
                 : attributes
                         .attributes(anchor.place(), anchor.id())
                         .thenApply(found -> Map.of(
@@ -165,14 +171,5 @@ final class SharedCopy {
                         throw new VersionReplacedException();
                     }
                 });
-    }
-
-    private CompletableFuture<Boolean> withdraw(BlobAddress anchor, Bytes reference) {
-        String attribute = SharedReference.attribute(name);
-        return store.attributes()
-                .changeAttributes(
-                        anchor.place(),
-                        anchor.id(),
-                        new AttributeChange(Map.of(attribute, reference), Map.of(), List.of(attribute)));
     }
 }

@@ -118,11 +118,10 @@ public record SharedData(GatewayStore store, AbandonedData abandoned) {
                 Map.of(),
                 isOwner ? Map.of(RELEASED, Backtrace.SET) : Map.of(),
                 holds.stream().map(SharedReference::attribute).toList());
-        return (isOwner
-                        ? removeFirstPiece(anchor, Map.of(SHARED, Bytes.EMPTY, RELEASED, Bytes.EMPTY))
-                        : completedFuture(false))
+        return (isOwner ? removeIfUnshared(group.getFirst()) : completedFuture(false))
                 .thenCompose(wasUnshared -> wasUnshared
-                        ? removeExcept(new TreeMap<>(), anchor, group).thenApply(x -> true)
+                        ? removeExcept(new TreeMap<>(), anchor, group.subList(1, group.size()))
+                                .thenApply(x -> true)
                         : store.attributes()
                                 .changeAttributes(anchor.place(), anchor.id(), change)
                                 .thenCompose(x -> attributes(anchor))
@@ -130,6 +129,20 @@ public record SharedData(GatewayStore store, AbandonedData abandoned) {
                                                 && !(others.containsKey(SHARED) && others.containsKey(RELEASED))
                                         ? completedFuture(true)
                                         : leave(anchor, group, SharedReference.in(others))));
+    }
+
+    /** Removes an anchor without references. A rebuild finds its pieces only through the first, so that goes last. */
+    private CompletableFuture<Boolean> removeIfUnshared(BlobRef anchor) {
+        Map<String, Bytes> unshared = Map.of(SHARED, Bytes.EMPTY, RELEASED, Bytes.EMPTY);
+        return (anchor.pieces() == 1 || store.repair().isEmpty()
+                        ? removeFirstPiece(anchor.address(), unshared)
+                        : store.attributes()
+                                .changeAttributes(
+                                        anchor.place(),
+                                        anchor.id(),
+                                        new AttributeChange(
+                                                unshared, Map.of(Backtrace.DELETED, Backtrace.SET), List.of())))
+                .thenCompose(held -> held && anchor.pieces() > 1 ? removeUnused(store, anchor) : completedFuture(held));
     }
 
     /**
@@ -220,7 +233,19 @@ public record SharedData(GatewayStore store, AbandonedData abandoned) {
         return store.attributes().removeFirstPiece(blob.place(), blob.id(), expected);
     }
 
-    /** Removes a blob that nobody has ever held. Its first piece goes last, because only that leads to the others. */
+    /** Marks the blob of a failed write as deleted. Returns false if it is gone, shared, or kept by a repair. */
+    static CompletableFuture<Boolean> claimUnused(GatewayStore store, BlobRef blob) {
+        return store.attributes()
+                .changeAttributes(
+                        blob.place(),
+                        blob.id(),
+                        new AttributeChange(
+                                Map.of(Backtrace.KEPT, Bytes.EMPTY, SHARED, Bytes.EMPTY),
+                                Map.of(Backtrace.DELETED, Backtrace.SET),
+                                List.of()));
+    }
+
+    /** Removes a blob that nobody holds. Its first piece goes last, because only that leads to the others. */
     static CompletableFuture<Boolean> removeUnused(GatewayStore store, BlobRef blob) {
         return store.blobs(blob.place())
                 .remove(blob.id(), 1, blob.pieces())

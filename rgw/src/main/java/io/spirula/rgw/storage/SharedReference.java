@@ -21,6 +21,7 @@ import java.util.TreeMap;
  * @param pieces the ends of the ranges of pieces that the copy needs, by their starts; see {@link BlobRef.Share}
  * @param copy the encoded {@link RecordedVersion} that was about to be committed; empty for a part or a move
  * @param ranges the data of a part or a move, on all its anchors
+ * @param isKept whether a repair has used it, so that only a release may remove it
  */
 public record SharedReference(
         String name,
@@ -29,7 +30,8 @@ public record SharedReference(
         Instant time,
         NavigableMap<Long, Long> pieces,
         Bytes copy,
-        List<BlobRef> ranges) {
+        List<BlobRef> ranges,
+        boolean isKept) {
     private static final String PREFIX = "rgw.ref.";
 
     /** Returns the references among the attributes of a blob. */
@@ -56,7 +58,8 @@ public record SharedReference(
                                 in.time(),
                                 new TreeMap<>(in.map(Decoder::u64, Decoder::u64)),
                                 in.bytes(),
-                                in.list(BlobRef.CODEC::decode)));
+                                in.list(BlobRef.CODEC::decode),
+                                in.bool()));
     }
 
     /** Adds a copy's hold on one range to the attributes of the range's anchor, which may have lost it. */
@@ -68,7 +71,15 @@ public record SharedReference(
         attributes.putIfAbsent(SharedData.SHARED, SharedData.listOf(List.of()));
         attributes.put(
                 attribute,
-                new SharedReference(range.hold(), bucketId, key, Instant.EPOCH, joined(pieces), Bytes.EMPTY, List.of())
+                new SharedReference(
+                                range.hold(),
+                                bucketId,
+                                key,
+                                Instant.EPOCH,
+                                joined(pieces),
+                                Bytes.EMPTY,
+                                List.of(),
+                                false)
                         .toBytes());
     }
 
@@ -119,7 +130,8 @@ public record SharedReference(
                                 .time(time)
                                 .map(pieces, (start, o) -> o.u64(start), (end, o) -> o.u64(end))
                                 .bytes(copy)
-                                .list(ranges, BlobRef.CODEC::encode))
+                                .list(ranges, BlobRef.CODEC::encode)
+                                .bool(isKept))
                 .toBytes();
     }
 
@@ -135,7 +147,12 @@ public record SharedReference(
 
     /** Returns the change with which a rebuild keeps the failed copy from withdrawing this reference. */
     public AttributeChange keeping() {
-        Bytes kept = new SharedReference(name, bucketId, key, time.plusNanos(1), pieces, copy, ranges).toBytes();
+        Bytes kept = new SharedReference(name, bucketId, key, time, pieces, copy, ranges, true).toBytes();
         return new AttributeChange(Map.of(attribute(name), toBytes()), Map.of(attribute(name), kept), List.of());
+    }
+
+    /** Returns the change that removes this reference, unless a repair has kept it since. */
+    AttributeChange withdrawal() {
+        return new AttributeChange(Map.of(attribute(name), toBytes()), Map.of(), List.of(attribute(name)));
     }
 }
