@@ -30,6 +30,9 @@ public record JournalCompaction(PoolJournal journal) {
     /** The time by which a transient entry outlasts the {@link JournalStatus#lateFrom} of its change. */
     private static final Duration RETENTION = Duration.ofMinutes(1);
 
+    /** The further time for {@link JournalEntry#SLOW} entries, which exceeds the life of a reservation of blob ids. */
+    private static final Duration SLOW_RETENTION = Duration.ofDays(5);
+
     /** One in this many entries of a checkpoint may be outdated or transient after a scrub. */
     private static final int WASTE = 8;
 
@@ -82,7 +85,9 @@ public record JournalCompaction(PoolJournal journal) {
 
     private static EntryStream withoutExpired(EntryStream all, JournalHead head) {
         Instant oldest = head.status().lateFrom().minus(RETENTION);
-        return all.filter(entry -> !entry.isTransient() || entry.time().isAfter(oldest));
+        return all.filter(entry -> !entry.isTransient()
+                || entry.time()
+                        .isAfter(entry.name().startsWith(JournalEntry.SLOW) ? oldest.minus(SLOW_RETENTION) : oldest));
     }
 
     /**
@@ -129,28 +134,29 @@ public record JournalCompaction(PoolJournal journal) {
                                 .filter(run -> evenIfLeased || !run.isLeased(now()))
                                 .toList(),
                         run -> run.pieces() == JournalHead.LooseRun.WRITING
-                                ? journal.countPieces(run.id()).thenCompose(count -> cancel(run.id(), count, true))
+                                ? cancelOther(run.id())
                                 : remove(run.id(), run.pieces())));
     }
 
-    /**
-     * Removes a run unless it has become a segment.
-     *
-     * @param mayGrow whether one more piece may arrive
-     */
-    private CompletableFuture<?> cancel(String run, long pieces, boolean mayGrow) {
+    /** Removes a run unless it has become a segment. */
+    private CompletableFuture<?> cancel(String run, long pieces) {
         return journal.update(head -> head.hasSegment(run)
                         ? Optional.empty()
                         : Optional.of(head.with(JournalHead.LooseRun.dead(run, pieces))))
                 .thenCompose(x -> journal.read())
-                .thenCompose(found -> found.filter(stored -> stored.head().hasSegment(run))
-                                .isPresent()
-                        ? CompletableFuture.allOf()
-                        : CompletableFuture.allOf(
-                                        mayGrow ? journal.removeLater().apply(run, pieces + 1) : completedFuture(false))
+                .thenCompose(found ->
+                        found.filter(stored -> stored.head().hasSegment(run)).isPresent()
+                                ? CompletableFuture.allOf()
+                                : remove(run, pieces).thenAccept(x -> {}));
+    }
+
+    /** Cancels the run of another gateway, which may be paused before its next piece. */
+    private CompletableFuture<?> cancelOther(String run) {
+        return journal.countPieces(run)
+                .thenCompose(
+                        count -> CompletableFuture.allOf(journal.removeLater().apply(run, count + 1))
                                 .exceptionallyCompose(FutureFailures.ignoring(StoreException.Full.class))
-                                .thenCompose(x -> remove(run, pieces))
-                                .thenAccept(x -> {}));
+                                .thenCompose(x -> cancel(run, count).thenAccept(y -> {})));
     }
 
     private CompletableFuture<?> remove(String run, long pieces) {
@@ -197,12 +203,11 @@ public record JournalCompaction(PoolJournal journal) {
                     .thenCompose(x -> flush(compresses))
                     .thenCompose(x -> journal.update(head -> link(head, status)))
                     .thenApply(Optional::isPresent)
-                    .exceptionallyCompose(error -> isInDoubt
-                            ? failedFuture(error)
-                            : cancel(id, pieces, false).thenCompose(x -> explain(error)))
+                    .exceptionallyCompose(error ->
+                            isInDoubt ? failedFuture(error) : cancel(id, pieces).thenCompose(x -> explain(error)))
                     .thenCompose(isLinked -> isLinked
                             ? removeLooseRuns(false).thenApply(x -> true)
-                            : cancel(id, pieces, false).thenApply(x -> false));
+                            : cancel(id, pieces).thenApply(x -> false));
         }
 
         /** A missing input is damage unless another compaction has replaced it. */

@@ -16,6 +16,9 @@ import java.util.List;
  * @param value empty for a tombstone
  */
 public record JournalEntry(Bytes key, String name, Instant time, boolean isTransient, Bytes value) {
+    /** The start of the names of the transient entries that stay for some days. */
+    public static final String SLOW = "~~";
+
     public static final Comparator<JournalEntry> ORDER =
             Comparator.comparing(JournalEntry::key).thenComparing(JournalEntry::name);
 

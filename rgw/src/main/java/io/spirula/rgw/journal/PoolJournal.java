@@ -299,13 +299,18 @@ public record PoolJournal(
         return !blobId.startsWith(BlobOwner.idPrefix(bucketId) + "jr")
                 ? CompletableFuture.allOf()
                 : driver().attributes(place, blobId)
-                        .thenCompose(attributes -> read().thenCompose(found ->
-                                !Bytes.of(bucketId).equals(attributes.getOrDefault(REVISION, Bytes.EMPTY))
-                                                || found.filter(last -> last.head.hasSegment(blobId)
-                                                                || last.head.isWriting(blobId))
-                                                        .isPresent()
-                                        ? CompletableFuture.allOf()
-                                        : countPieces(blobId).thenCompose(count -> blobs().remove(blobId, 0, count))));
+                        .thenCompose(
+                                attributes -> Bytes.of(bucketId).equals(attributes.getOrDefault(REVISION, Bytes.EMPTY))
+                                        ? removeIfUnlisted(blobId, () -> countPieces(blobId))
+                                        : CompletableFuture.allOf());
+    }
+
+    /** Removes some pieces of a run, unless the head lists it. */
+    public CompletableFuture<Void> removeIfUnlisted(String run, Supplier<CompletableFuture<Long>> pieces) {
+        return read().thenCompose(found -> found.filter(last -> last.head.hasSegment(run) || last.head.isWriting(run))
+                        .isPresent()
+                ? CompletableFuture.allOf()
+                : pieces.get().thenCompose(count -> blobs().remove(run, 0, count)));
     }
 
     CompletableFuture<Void> writePiece(String run, long index, Bytes block) {

@@ -106,7 +106,8 @@ final class KeyRestoration {
         JournaledGarbage garbage = JournaledGarbage.of(next);
         if (garbage != null) {
             // A gateway may have journaled the garbage of a change that an earlier rebuild has undone.
-            if (garbage.blobs().stream().map(BlobRef::hold).anyMatch(held::contains)) {
+            if (JournaledGarbage.isGroup(next)
+                    || garbage.blobs().stream().map(BlobRef::hold).anyMatch(held::contains)) {
                 return CompletableFuture.allOf();
             }
             claim(garbage.blobs());

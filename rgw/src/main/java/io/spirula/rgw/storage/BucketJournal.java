@@ -70,7 +70,7 @@ public record BucketJournal(
         return store.table(Bucket.tableOf(bucketId));
     }
 
-    private PoolJournal in(String place) {
+    PoolJournal in(String place) {
         return new PoolJournal(
                 store,
                 place,
@@ -110,7 +110,10 @@ public record BucketJournal(
                                 version.data().stream().map(BlobRef::hold).anyMatch(holds::contains)));
     }
 
-    /** Returns the doubt about some data that the index lacks, if the journal has it in a version or as garbage. */
+    /**
+     * Returns the doubt about some data that the index lacks, if the journal has it in a version, a group or as
+     * garbage.
+     */
     CompletableFuture<Optional<DoubtfulObject>> doubt(Bytes key, String hold) {
         return find(
                 key,
@@ -184,9 +187,17 @@ public record BucketJournal(
             Map<VersionName, VersionState> states,
             Instant coveredUntil) {
         List<JournalEntry> entries = new ArrayList<>();
-        states.values()
-                .forEach(state -> Stream.ofNullable(state.mark())
-                        .forEach(mark -> entries.add(state.toEntry(VersionName.timeOf(mark)))));
+        for (VersionState state : states.values()) {
+            Bytes mark = state.mark();
+            if (mark != null) {
+                Instant time = VersionName.timeOf(mark);
+                entries.add(state.toEntry(time));
+                Optional.ofNullable(state.recorded())
+                        .flatMap(
+                                version -> JournaledGarbage.groupOf(state.name().key(), version, time))
+                        .ifPresent(entries::add);
+            }
+        }
         updates.stream()
                 .filter(update -> states.containsKey(update.name))
                 .flatMap(update -> Stream.ofNullable(update.garbage))

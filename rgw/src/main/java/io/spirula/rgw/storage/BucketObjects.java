@@ -353,6 +353,11 @@ public final class BucketObjects {
                 condition,
                 (order, change) -> {
                     ObjectVersion version = factory.finish(order, change);
+                    if (!version.name().equals(planned.name())
+                            && store.driver().repair().isPresent()) {
+                        // The journal gets a tombstone for the version that the data has recorded.
+                        new VersionName(key, planned.name()).mark(change, index.names());
+                    }
                     return order.equals(planned.order()) ? version.modifiedAt(planned.modified()) : version;
                 },
                 yields,

@@ -88,8 +88,7 @@ public record GarbageCollector(ObjectStorage storage, BucketRegistry buckets, Id
         DeferredFailure failure = new DeferredFailure();
         return failure.after(failure.run(() ->
                                 storage.reservations().each(reservation -> cancelIfDue(reservation, due, abandoned)))
-                        .thenCompose(
-                                x -> failure.run(() -> RepairRecords.expireFences(storage.store(), ids.steadyNow())))
+                        .thenCompose(x -> failure.run(() -> RepairRecords.expireFences(storage, ids.steadyNow())))
                         .thenCompose(x -> failure.run(
                                 () -> buckets.each(bucket -> collect(bucket, tables.apply(bucket), due, abandoned)
                                         .thenAccept(count))))

@@ -8,6 +8,7 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.rgw.journal.JournalEntry;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,18 +29,39 @@ public record JournaledGarbage(
                 : null;
     }
 
+    /**
+     * Returns the note that some blobs of a version belong together, if it has several of its own. It outlasts the
+     * version, so that garbage collection takes none of them for a failed upload if a shard forgets their release.
+     */
+    static Optional<JournalEntry> groupOf(Bytes key, RecordedVersion version, Instant time) {
+        List<BlobRef> own =
+                version.blobs().stream().filter(blob -> blob.share() == null).toList();
+        return own.size() < 2
+                ? Optional.empty()
+                : Optional.of(new JournaledGarbage(own, null).toEntry(key, JournalEntry.SLOW, time));
+    }
+
+    /** Returns whether an entry is from {@link #groupOf}, so that its blobs need not be garbage. */
+    public static boolean isGroup(JournalEntry entry) {
+        return entry.name().startsWith(JournalEntry.SLOW);
+    }
+
     static boolean isGarbage(JournalEntry entry) {
         return entry.name().startsWith(PREFIX);
     }
 
     JournalEntry toEntry(Bytes key, Instant time) {
+        return toEntry(key, PREFIX, time);
+    }
+
+    private JournalEntry toEntry(Bytes key, String prefix, Instant time) {
         Encoder out = new Encoder().list(blobs, BlobRef.CODEC::encode).bool(deleted != null);
         if (deleted != null) {
             out.put(ObjectVersion.CODEC, deleted);
         }
         return new JournalEntry(
                 key,
-                PREFIX
+                prefix
                         + (blobs.isEmpty()
                                 ? requireNonNull(deleted).order()
                                 : blobs.getFirst().hold()),

@@ -113,15 +113,18 @@ public record RepairRecords(BlobTable table, String bucketId) {
     }
 
     /** Removes the due fences of all buckets, and the pieces of runs that have arrived meanwhile. */
-    static CompletableFuture<Void> expireFences(GatewayStore store, Instant now) {
-        BlobTable table = new BlobTable(store);
+    static CompletableFuture<Void> expireFences(ObjectStorage storage, Instant now) {
+        BlobTable table = new BlobTable(storage.store());
         return table.each(ScanPosition.start(TableSection.GARBAGE), entry -> true, entry -> {
             Fence fence = Fence.CODEC.fromBytes(entry.value());
             BlobRef data = fence.data();
             return fence.entry.due().isAfter(now)
                     ? CompletableFuture.allOf()
-                    : store.blobs(data.place())
-                            .remove(data.id(), 0, fence.key.isEmpty() ? data.pieces() : 0)
+                    : (fence.key.isEmpty()
+                                    ? storage.journal(entry.row().utf8())
+                                            .in(data.place())
+                                            .removeIfUnlisted(data.id(), () -> completedFuture(data.pieces()))
+                                    : CompletableFuture.allOf())
                             .thenCompose(x -> table.commit(new RowCompareAndSet(entry.row())
                                     .remove(GarbageEntry.cell(data.hold()), entry.value())));
         });

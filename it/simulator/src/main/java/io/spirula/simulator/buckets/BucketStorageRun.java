@@ -337,8 +337,16 @@ public final class BucketStorageRun {
         doubts.stream()
                 .filter(doubt -> doubt.reason() == DoubtfulObject.Reason.DELETION_UNDONE)
                 .forEach(doubt -> await("a deletion", objects.delete(history.key, doubt.versionId(), OWNER, _ -> {})));
-        doubts.forEach(
-                doubt -> await("the end of a doubt", repair.restore(doubt).thenCompose(_ -> repair.delete(doubt))));
+        for (DoubtfulObject doubt : doubts) {
+            // An upload that has lost a race has recorded another id, and an operator does not restore it twice.
+            boolean isDuplicate = versions(history).stream()
+                    .anyMatch(version -> version.owner().equals(writerOf(doubt))
+                            && !version.id().equals(doubt.versionId()));
+            await(
+                    "the end of a doubt",
+                    (isDuplicate ? CompletableFuture.completedFuture(false) : repair.restore(doubt))
+                            .thenCompose(_ -> repair.delete(doubt)));
+        }
         List<ObjectVersion> stored = versions(history);
         await("the journal", checker.layer().storage().drainBacklog());
         stored.forEach(version -> restorable

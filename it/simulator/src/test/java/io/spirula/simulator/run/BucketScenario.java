@@ -247,12 +247,12 @@ abstract class BucketScenario {
 
     /** Returns an action that replaces the only shard of the index with the contents that it has now. */
     final Runnable olderCopyOfShard() {
-        Bytes shard = Bytes.of(names(GatewayPools.INDEX).getFirst());
+        Bytes shard = Bytes.of("table." + s3.bucket().table());
         Map<Bytes, Bytes> contents =
                 get(pool(GatewayPools.INDEX).omap(shard, Bytes.EMPTY, 1000)).entries();
         return () -> {
             s3.host.crash();
-            lose(names(GatewayPools.INDEX));
+            lose(List.of(shard.utf8()));
             get(pool(GatewayPools.INDEX).setOmap(shard, contents));
             s3 = new Gateway();
         };

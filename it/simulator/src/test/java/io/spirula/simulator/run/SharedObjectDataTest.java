@@ -214,4 +214,21 @@ class SharedObjectDataTest extends BucketScenario {
         assertThat(get(repair.restore(doubts.getFirst()))).isTrue();
         assertThat(s3.check()).contains("\"num_doubtful_objects\":1");
     }
+
+    @Test
+    void aShardThatForgetsAWholeUploadDoesNotCostItsCopyAPart() {
+        s3.send("PUT", "/other").expect(200, "a bucket's creation");
+        put("first");
+        awaitJournal();
+        Runnable revert = olderCopyOfShard();
+        putParts("source", 3);
+        copy("/bkt/source", "/other/copy");
+        s3.send("DELETE", "/bkt/source").expect(204, "the source's deletion");
+        s3.host.crash();
+        s3 = new Gateway();
+        packAndCompact();
+        revert.run();
+        collectGarbage();
+        assertContents("/other/copy", requireNonNull(stored.get("source")));
+    }
 }

@@ -10,6 +10,7 @@ import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.storage.GarbageCollector;
 import io.spirula.rgw.storage.NewObjectMetadata;
+import io.spirula.rgw.storage.ObjectListing;
 import io.spirula.rgw.storage.ObjectVersion;
 import java.time.Duration;
 import java.util.List;
@@ -114,6 +115,26 @@ class UncommittedUploadTest extends BucketScenario {
                         .body()
                         .size())
                 .isEqualTo(17 << 10);
+    }
+
+    @Test
+    void aVersionThatHasLostARaceStaysDeleted() {
+        setVersioning("Enabled");
+        put("other");
+        CompletableFuture<Void> verdict = new CompletableFuture<>();
+        Gateway slow = new Gateway();
+        var upload = pauseUpload(slow, "key", verdict);
+        String winner = put("key");
+        verdict.complete(null);
+        slow.send("DELETE", "/bkt/key?versionId=" + get(upload).id()).expect(204, "a deletion");
+        slow.host.crash();
+        packAndCompact();
+        loseIndex();
+        s3.check("fix");
+        assertThat(get(objects().listVersions(ObjectListing.Query.first(Bytes.of("key"), 10)))
+                        .entries())
+                .extracting(entry -> entry.version().id())
+                .containsExactly(winner);
     }
 
     @Test
