@@ -3,6 +3,7 @@ package io.spirula.rgw.backtrace;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,9 @@ public record Backtrace(Map<String, Bytes> attributes) {
 
     /** Says that a repair has used the blob, so that only a release may remove it. */
     public static final String KEPT = "rgw.kept";
+
+    /** The time at which an operator has last restored a doubtful version with data in this anchor or pack. */
+    public static final String RESTORED = "rgw.restored";
 
     /** Stood in for a pending mark by its removal, which works in a full pool. */
     public static final String SETTLED = "rgw.settled";
@@ -86,6 +90,16 @@ public record Backtrace(Map<String, Bytes> attributes) {
                                 1,
                                 (in, version) -> new PartList(
                                         in.list(Decoder::bytes), in.bool() ? in.get(BlobAddress.CODEC) : null));
+    }
+
+    /** Returns the value of {@link #RESTORED}, or an empty one. */
+    public Bytes restored() {
+        return attributes.getOrDefault(RESTORED, Bytes.EMPTY);
+    }
+
+    /** Returns whether the garbage that was found in an index at some time may have been restored since. */
+    public boolean wasRestoredAfter(Instant time) {
+        return !restored().isEmpty() && new Decoder(restored()).time().isAfter(time);
     }
 
     /** Returns whether the version is certainly deleted or replaced, or its data has moved to other blobs. */

@@ -272,8 +272,10 @@ public record JournalCompaction(PoolJournal journal) {
             List<Segment> output = pieces == 0
                     ? List.of()
                     : List.of(new Segment(lastInput, entries, transients, newest, Bytes.EMPTY, id, pieces));
+            // Another checkpoint may have dropped the tombstones that correct this one.
             boolean hasInputs = inputs.isEmpty()
                     ? head.upTo(lastInput).isEmpty()
+                            && (head.sequence() == lastInput || !head.status().isComplete())
                     : Collections.indexOfSubList(head.segments(), inputs) >= 0;
             return head.isWriting(id) && hasInputs
                     ? Optional.of(head.without(id).replaced(inputs, output).with(status.apply(head.status())))

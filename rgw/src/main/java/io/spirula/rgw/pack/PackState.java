@@ -88,6 +88,11 @@ public final class PackState {
         return header;
     }
 
+    /** Returns the attributes of the whole pack. */
+    public Backtrace backtrace() {
+        return new Backtrace(attributes);
+    }
+
     /** Returns whether the move into this pack is complete. */
     public boolean isComplete() {
         return attributes.containsKey(COMPLETE);
@@ -152,7 +157,8 @@ public final class PackState {
         all.or(slots);
         Map<String, Bytes> values = new TreeMap<>(more);
         values.put(DEAD, Bytes.wrap(all.toByteArray()));
-        return new AttributeChange(Map.of(DEAD, old), values, List.of());
+        return new AttributeChange(
+                Map.of(DEAD, old, Backtrace.RESTORED, backtrace().restored()), values, List.of());
     }
 
     /** Returns the size of all attributes in bytes. An OSD writes them all with each change. */

@@ -14,6 +14,7 @@ import io.spirula.rgw.store.AttributeChange;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreRepair;
+import java.time.Instant;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -53,7 +54,11 @@ public record PackStore(GatewayStore store) {
         dead.set(0, old.slots());
         kept.forEach(entry -> dead.clear(entry.number()));
         var change = new AttributeChange(
-                Map.of(PackState.HEADER, PackState.Header.CODEC.toBytes(old)),
+                Map.of(
+                        PackState.HEADER,
+                        PackState.Header.CODEC.toBytes(old),
+                        Backtrace.RESTORED,
+                        pack.backtrace().restored()),
                 Map.of(
                         PackState.HEADER,
                         header(old.bucketId(), old.generation(), old.slots(), image),
@@ -74,6 +79,14 @@ public record PackStore(GatewayStore store) {
 
     public CompletableFuture<Void> remove(BlobAddress pack) {
         return store.blobs(pack.place()).remove(pack.id(), 0, 1);
+    }
+
+    /** Removes a pack, unless one of its versions has been restored since its state was read. */
+    public CompletableFuture<Boolean> remove(PackState pack) {
+        return driver().removeFirstPiece(
+                        pack.address().place(),
+                        pack.address().id(),
+                        Map.of(Backtrace.RESTORED, pack.backtrace().restored()));
     }
 
     /** Returns the state of a pack, if the pack exists. */
@@ -179,18 +192,30 @@ public record PackStore(GatewayStore store) {
                         FutureFailures.orElse(StoreException.TableOrBlobNotFound.class, Optional.empty()));
     }
 
-    /** Records slots to which neither the index nor its journal will refer again. Returns false if the pack is gone. */
-    public CompletableFuture<Boolean> markDead(BlobAddress pack, BitSet slots) {
-        return markDead(pack, slots, Map.of());
+    /**
+     * Records slots to which neither the index nor its journal will refer again. Returns false if the pack is gone.
+     *
+     * @param since the time from which the caller knows that. A later restoration fails the call.
+     */
+    public CompletableFuture<Boolean> markDead(BlobAddress pack, BitSet slots, Instant since) {
+        return markDead(pack, slots, since, Map.of());
     }
 
     /** Records the end of the move into a pack, and its dead slots like {@link #markDead}. */
-    public CompletableFuture<Boolean> markComplete(BlobAddress pack, BitSet dead) {
-        return markDead(pack, dead, Map.of(PackState.COMPLETE, Backtrace.SET));
+    public CompletableFuture<Boolean> markComplete(BlobAddress pack, BitSet dead, Instant since) {
+        return markDead(pack, dead, since, Map.of(PackState.COMPLETE, Backtrace.SET));
     }
 
-    private CompletableFuture<Boolean> markDead(BlobAddress pack, BitSet slots, Map<String, Bytes> more) {
+    private CompletableFuture<Boolean> markDead(
+            BlobAddress pack, BitSet slots, Instant since, Map<String, Bytes> more) {
         return AsyncLoop.retry(number -> state(pack)
+                .thenApply(found -> {
+                    if (found.filter(now -> now.backtrace().wasRestoredAfter(since))
+                            .isPresent()) {
+                        throw new StoreException("an object of pack " + pack.id() + " has just been restored");
+                    }
+                    return found;
+                })
                 .thenCompose(found -> found.isEmpty()
                         ? completedFuture(AttemptOutcome.done(false))
                         : driver().changeAttributes(

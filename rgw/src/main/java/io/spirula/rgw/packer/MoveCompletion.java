@@ -118,14 +118,14 @@ final class MoveCompletion {
                                 start))
                 .thenCompose(unused -> AsyncLoop.each(
                         vacated.entrySet(), PARALLEL_MARKS, origin -> vacate(origin.getKey(), origin.getValue())))
-                .thenCompose(unused -> bucket.packs().markComplete(pack, dead))
+                .thenCompose(unused -> bucket.packs().markComplete(pack, dead, start))
                 .thenCompose(unused -> queueNextTask());
     }
 
     /** A pack that the OSDs cannot access must not keep its versions from leaving. */
     private CompletableFuture<Boolean> vacate(BlobAddress origin, BitSet slots) {
         return bucket.packs()
-                .markDead(origin, slots)
+                .markDead(origin, slots, start)
                 .exceptionallyCompose(FutureFailures.orElse(StoreException.Damaged.class, false));
     }
 

@@ -140,11 +140,17 @@ final class PackCompaction {
                 return completedFuture(true);
             }
 
+            if (!now.backtrace().restored().equals(pack.state().backtrace().restored())) {
+                released.clear();
+            }
             List<PackEntry> kept = pack.entries().stream()
                     .filter(entry -> !now.isDead(entry.number()) && !released.get(entry.number()))
                     .toList();
             if (kept.isEmpty()) {
-                return bucket.packs().remove(address()).thenApply(unused -> true);
+                return bucket.packs()
+                        .remove(now)
+                        .thenCompose(isRemoved ->
+                                isRemoved ? completedFuture(true) : bucket.queue(PackTask.changed(address())));
             }
 
             return shrink(now, kept).thenCompose(unused -> bucket.queueEvery(retry, address(), PackTask.Kind.ERASE));

@@ -3,9 +3,11 @@ package io.spirula.rgw.repair;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Encoder;
 import io.spirula.common.http.message.UriEncoding;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
+import io.spirula.rgw.backtrace.Backtrace;
 import io.spirula.rgw.journal.DamagedJournalException;
 import io.spirula.rgw.journal.JournalReader;
 import io.spirula.rgw.journal.JournalStatus;
@@ -24,10 +26,12 @@ import io.spirula.rgw.storage.ObjectAttributeNames;
 import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.RecordedVersion;
+import io.spirula.rgw.storage.SharedData;
 import io.spirula.rgw.storage.StorageUsage;
 import io.spirula.rgw.storage.VersionChange;
 import io.spirula.rgw.storage.VersionName;
 import io.spirula.rgw.storage.VersionState;
+import io.spirula.rgw.store.AttributeChange;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.ScanPosition;
@@ -40,6 +44,7 @@ import io.spirula.rgw.store.TableSection;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -283,9 +288,20 @@ public record BucketIndexRepair(
         return versionOf(doubt)
                 .thenCompose(found -> found.isEmpty()
                         ? completedFuture(false)
-                        : FoundData.exists(storage.store(), found.get())
+                        : stopCollectors(found.get())
+                                .thenCompose(x -> FoundData.exists(storage.store(), found.get()))
                                 .thenCompose(exists -> exists ? keep(found.get()) : completedFuture(false))
                                 .thenCompose(isKept -> isKept ? restore(doubt, found.get()) : completedFuture(false)));
+    }
+
+    /** The version may have been deleted, and a paused gateway may be about to remove its data. */
+    private CompletableFuture<Void> stopCollectors(RecordedVersion version) {
+        PackSlot slot = version.version().content().slot();
+        var change = AttributeChange.setting(
+                Backtrace.RESTORED, new Encoder().time(ids.steadyNow()).toBytes());
+        return AsyncLoop.each(
+                slot == null ? SharedData.anchorsOf(version.blobs()) : Set.of(slot.pack()),
+                blob -> storage.store().attributes().changeAttributes(blob.place(), blob.id(), change));
     }
 
     /** The upload or the copy of a version may only be paused, and must not remove its data when it fails. */

@@ -43,6 +43,9 @@ public final class AbandonedData {
     private final BucketRegistry buckets;
     private final IdGenerator ids;
 
+    /** The start of the pass. */
+    final Instant since;
+
     /** Whether a shard has differed from the journal, by the bucket's id and the shard's range. */
     private final Map<List<Object>, CompletableFuture<Boolean>> differences = new LruMap<>(1000);
 
@@ -53,6 +56,7 @@ public final class AbandonedData {
         this.store = storage.store();
         this.buckets = buckets;
         this.ids = ids;
+        since = ids.steadyNow();
     }
 
     private Table index(String bucketId) {

@@ -261,7 +261,7 @@ final class BucketGarbage {
                 slots.set(PackSlot.numberOf(listed.garbage.blobs().getFirst().address())));
         CompletableFuture<?> freed = isDeleted
                 ? packs().remove(pack)
-                : packs().markDead(pack, slots)
+                : packs().markDead(pack, slots, start)
                         // The task reports a pack that the OSDs cannot access.
                         .exceptionallyCompose(FutureFailures.orElse(StoreException.Damaged.class, true))
                         .thenCompose(exists -> exists

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -94,10 +95,12 @@ public record SharedData(GatewayStore store, AbandonedData abandoned) {
 
     /**
      * Releases all blobs of a version. Returns false if it must be repeated, because an unfinished multipart upload
-     * shares some of them.
+     * shares some of them, or because they may have been restored.
      */
     CompletableFuture<Boolean> release(List<BlobRef> blobs) {
-        return AsyncLoop.map(byAnchor(withShares(blobs)).entrySet(), group -> release(group.getKey(), group.getValue()))
+        return AsyncLoop.map(
+                        byAnchor(withShares(blobs)).entrySet(),
+                        group -> release(group.getKey(), group.getValue(), Bytes.EMPTY))
                 .thenApply(ended -> !ended.contains(false));
     }
 
@@ -111,29 +114,38 @@ public record SharedData(GatewayStore store, AbandonedData abandoned) {
                         blobs.stream().filter(blob -> blob.share() != null).toList()));
     }
 
-    private CompletableFuture<Boolean> release(BlobAddress anchor, List<BlobRef> group) {
+    /** @param restored the expected value of {@link Backtrace#RESTORED} */
+    private CompletableFuture<Boolean> release(BlobAddress anchor, List<BlobRef> group, Bytes restored) {
         Set<String> holds = group.stream().map(BlobRef::hold).collect(Collectors.toCollection(TreeSet::new));
         boolean isOwner = holds.remove(OWNER);
         var change = new AttributeChange(
-                Map.of(),
+                Map.of(Backtrace.RESTORED, restored),
                 isOwner ? Map.of(RELEASED, Backtrace.SET) : Map.of(),
                 holds.stream().map(SharedReference::attribute).toList());
-        return (isOwner ? removeIfUnshared(group.getFirst()) : completedFuture(false))
+        Function<Map<String, Bytes>, CompletableFuture<Boolean>> goOn = others -> {
+            Backtrace now = new Backtrace(others);
+            if (!others.isEmpty() && !now.restored().equals(restored)) {
+                return now.wasRestoredAfter(abandoned.since)
+                        ? completedFuture(false)
+                        : release(anchor, group, now.restored());
+            }
+            return others.isEmpty() || others.containsKey(SHARED) && others.containsKey(RELEASED)
+                    ? leave(anchor, group, SharedReference.in(others))
+                    : completedFuture(true);
+        };
+        return (isOwner ? removeIfUnshared(group.getFirst(), restored) : completedFuture(false))
                 .thenCompose(wasUnshared -> wasUnshared
                         ? removeExcept(new TreeMap<>(), anchor, group.subList(1, group.size()))
                                 .thenApply(x -> true)
                         : store.attributes()
                                 .changeAttributes(anchor.place(), anchor.id(), change)
                                 .thenCompose(x -> attributes(anchor))
-                                .thenCompose(others -> !others.isEmpty()
-                                                && !(others.containsKey(SHARED) && others.containsKey(RELEASED))
-                                        ? completedFuture(true)
-                                        : leave(anchor, group, SharedReference.in(others))));
+                                .thenCompose(goOn));
     }
 
     /** Removes an anchor without references. A rebuild finds its pieces only through the first, so that goes last. */
-    private CompletableFuture<Boolean> removeIfUnshared(BlobRef anchor) {
-        Map<String, Bytes> unshared = Map.of(SHARED, Bytes.EMPTY, RELEASED, Bytes.EMPTY);
+    private CompletableFuture<Boolean> removeIfUnshared(BlobRef anchor, Bytes restored) {
+        Map<String, Bytes> unshared = Map.of(SHARED, Bytes.EMPTY, RELEASED, Bytes.EMPTY, Backtrace.RESTORED, restored);
         return (anchor.pieces() == 1 || store.repair().isEmpty()
                         ? removeFirstPiece(anchor.address(), unshared)
                         : store.attributes()

@@ -229,7 +229,7 @@ public final class BucketStorageRun {
             maintainAll();
             // The comparison leaves the uploads of the last minute alone.
             simulation.runFor(site.upTo(Duration.ofSeconds(20)).plusMinutes(1));
-            repair(bucket, BucketIndexRepair::compareWithData);
+            repair(bucket, repair -> repair.rebuild(false).thenCompose(_ -> repair.compareWithData()));
             if (!work.forcedCollections.isEmpty()) {
                 histories.forEach(KeyHistory::forgetRecords);
             }

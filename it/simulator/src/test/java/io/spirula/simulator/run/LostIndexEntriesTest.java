@@ -202,4 +202,28 @@ class LostIndexEntriesTest extends BucketScenario {
 
         assertAllReadable(s3);
     }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 17 << 10})
+    void aPausedCollectorLeavesADeletedVersionThatWasRestored(int size) {
+        put("first");
+        awaitJournal();
+        Runnable revert = olderCopyOfShard();
+        stored.put("key", data(size));
+        s3.send("PUT", "/bkt/key", requireNonNull(stored.get("key"))).expect(200, "a PUT");
+        packAndCompact();
+        s3.send("DELETE", "/bkt/key").expect(204, "a deletion");
+        simulation.runFor(Duration.ofSeconds(61));
+        Gateway paused = new Gateway();
+        CompletableFuture<Void> end = new CompletableFuture<>();
+        paused.counter.gate = end;
+        var pass = paused.layer.storage().garbageCollector().collect(true);
+        awaitJournal();
+        revert.run();
+        s3.check("fix", "check-objects", "doubtful=restore");
+        end.complete(null);
+        get(pass.handle((_, _) -> true));
+        packAndCompact();
+        assertAllReadable(s3);
+    }
 }

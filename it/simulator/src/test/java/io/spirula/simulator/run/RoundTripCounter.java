@@ -12,10 +12,14 @@ import java.lang.reflect.Proxy;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the calls that a gateway makes to bucket indexes and blobs, and the longest chain of consecutive ones. */
 final class RoundTripCounter {
+    /** The changes of attributes and the removals of first pieces wait for this. */
+    CompletableFuture<Void> gate = CompletableFuture.allOf();
+
     private int calls;
     private int dataWrites;
     private int longestChain;
@@ -41,11 +45,18 @@ final class RoundTripCounter {
     private <T> T watch(Class<T> type, T target) {
         InvocationHandler handler = (proxy, method, args) -> {
             dataWrites += method.getName().matches("write|(write|create|replace)Piece|changeAttributes") ? 1 : 0;
-            try {
-                return watchResult(method.invoke(target, args), args);
-            } catch (InvocationTargetException e) {
-                throw Objects.requireNonNull(e.getCause());
-            }
+            Supplier<@Nullable Object> call = () -> {
+                try {
+                    return watchResult(method.invoke(target, args), args);
+                } catch (InvocationTargetException e) {
+                    throw (RuntimeException) Objects.requireNonNull(e.getCause());
+                } catch (IllegalAccessException e) {
+                    throw new LinkageError(method.getName(), e);
+                }
+            };
+            return gate.isDone() || !method.getName().matches("changeAttributes|removeFirstPiece")
+                    ? call.get()
+                    : gate.thenCompose(_ -> (CompletableFuture<?>) Objects.requireNonNull(call.get()));
         };
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
