@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
@@ -111,18 +112,27 @@ public record GarbageCollector(ObjectStorage storage, BucketRegistry buckets, Id
                 : abandoned
                         .cancel(reservation)
                         .thenCompose(x ->
-                                hasEnded ? storage.reservations().markExamined(reservation) : completedFuture(false));
+                                hasEnded ? storage.reservations().markExamined(reservation) : completedFuture(false))
+                        // The pass over the bucket reports a damaged index, with its name.
+                        .exceptionallyCompose(FutureFailures.orElse(StoreException.Damaged.class, false))
+                        .exceptionallyCompose(FutureFailures.orElse(StoreException.TableOrBlobNotFound.class, false));
     }
 
     private CompletableFuture<Result> collect(Bucket bucket, Table table, Instant due, AbandonedData abandoned) {
         IntactShardScan scan = new IntactShardScan(storage.store(), bucket.table(), table);
         BucketGarbage garbage = new BucketGarbage(storage, ids.clock(), abandoned, bucket.id(), scan, due);
-        return garbage.collect().thenApply(x -> {
-            if (scan.hasSkipped()) {
-                throw new StoreException.Damaged("the index of bucket " + bucket.name() + " is damaged");
-            }
-            return garbage.result();
-        });
+        return garbage.collect()
+                .thenApply(x -> scan.hasSkipped())
+                .exceptionallyCompose(FutureFailures.on(
+                        StoreException.TableOrBlobNotFound.class,
+                        () -> buckets.findAgain(bucket).thenApply(Objects::nonNull)))
+                .thenApply(isDamaged -> {
+                    if (isDamaged) {
+                        throw new StoreException.Damaged("the index of bucket " + bucket.qualifiedName()
+                                + " is damaged, so its garbage waits for 'radosgw-admin bucket check --fix'");
+                    }
+                    return garbage.result();
+                });
     }
 
     /** Returns the time between two calls of {@link #postponeForDownloads}, given the delay of garbage collection. */

@@ -226,4 +226,11 @@ class LostIndexEntriesTest extends BucketScenario {
         packAndCompact();
         assertAllReadable(s3);
     }
+
+    @Test
+    void garbageCollectionNamesABucketWhoseIndexIsLost() {
+        put("key");
+        loseIndex();
+        assertThatThrownBy(this::collectGarbage).hasMessageContaining("the index of bucket bkt is damaged");
+    }
 }

@@ -61,6 +61,7 @@ public final class CopyObject implements S3Operation {
             if (onItself
                     && !replace
                     && !headers.has("x-amz-storage-class")
+                    && !headers.has(ObjectHeaders.REDIRECT)
                     && object.encryption().key() == null) {
                 throw S3Error.INVALID_REQUEST.exception(
                         "This copy request is illegal because it copies an object to itself without changing it.");
@@ -92,7 +93,7 @@ public final class CopyObject implements S3Operation {
                     StorageClasses.of(call),
                     original.size(),
                     object.acl().toStored(),
-                    replace ? ObjectHeaders.of(headers) : original.headers(),
+                    replace ? ObjectHeaders.of(headers) : ObjectHeaders.ofCopy(original.headers(), headers),
                     ofData,
                     original.etag(),
                     object.encryption().key());

@@ -24,7 +24,7 @@ public final class ObjectHeaders {
      */
     private static final int MAX_METADATA_BYTES = 8 << 10;
 
-    private static final String REDIRECT = "x-amz-website-redirect-location";
+    static final String REDIRECT = "x-amz-website-redirect-location";
     private static final List<String> STORED = List.of(
             "content-type",
             "cache-control",
@@ -41,6 +41,15 @@ public final class ObjectHeaders {
     private static final Pattern NAME = Pattern.compile("[-!#$%&'*+.^_`|~0-9a-z]+");
 
     private ObjectHeaders() {}
+
+    /**
+     * Returns the stored headers of a copy that keeps its source's metadata. A redirect comes only from the request.
+     */
+    static Map<String, String> ofCopy(Map<String, String> source, Headers request) {
+        Map<String, String> stored = new TreeMap<>(source);
+        stored.compute(REDIRECT, (name, old) -> request.has(name) ? of(request).get(name) : null);
+        return stored;
+    }
 
     /** Returns the headers of an upload that are stored with the object. */
     public static Map<String, String> of(Headers request) {

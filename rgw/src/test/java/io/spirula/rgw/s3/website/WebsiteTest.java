@@ -95,4 +95,15 @@ class WebsiteTest {
 
         assertThat(visit("/private").status()).isEqualTo(404);
     }
+
+    @Test
+    void aCopyHasOnlyTheRedirectOfItsRequest() {
+        String redirect = "x-amz-website-redirect-location";
+        s3.sendAs("alice", "PUT", "/site/copy", "", "x-amz-copy-source", "/site/old");
+        assertThat(s3.sendAs("alice", "HEAD", "/site/copy", "").headers().has(redirect))
+                .isFalse();
+        s3.sendAs("alice", "PUT", "/site/copy", "", "x-amz-copy-source", "/site/copy", redirect, "/other");
+        assertThat(s3.sendAs("alice", "HEAD", "/site/copy", "").headers().get(redirect))
+                .isEqualTo("/other");
+    }
 }
