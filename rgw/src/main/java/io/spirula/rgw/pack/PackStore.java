@@ -83,7 +83,8 @@ public record PackStore(GatewayStore store) {
 
     /** Removes a pack, unless one of its versions has been restored since its state was read. */
     public CompletableFuture<Boolean> remove(PackState pack) {
-        return driver().removeFirstPiece(
+        return store.attributes()
+                .removeFirstPiece(
                         pack.address().place(),
                         pack.address().id(),
                         Map.of(Backtrace.RESTORED, pack.backtrace().restored()));

@@ -1,5 +1,6 @@
 package io.spirula.rgw.storage;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -11,12 +12,14 @@ import io.spirula.common.stream.LoopStep;
 import io.spirula.rgw.backtrace.Backtrace;
 import io.spirula.rgw.backtrace.BlobAddress;
 import io.spirula.rgw.backtrace.BlobOwner;
+import io.spirula.rgw.journal.JournalReader;
 import io.spirula.rgw.journal.JournalStatus;
 import io.spirula.rgw.pack.PackStore;
 import io.spirula.rgw.pack.PackTask;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.StoreRepair;
 import io.spirula.rgw.store.Table;
 import java.time.Instant;
 import java.util.HashSet;
@@ -96,16 +99,41 @@ public final class AbandonedData {
     /** Makes the uploads of a reservation fail that have not committed, and removes their data. */
     public CompletableFuture<Void> cancel(BlobReservations.Reservation reservation) {
         String bucketId = reservation.bucketId();
-        return uncommitted(reservation)
+        return unlessDeleted(
+                        bucketId, index(bucketId).read(Bytes.EMPTY, List.of()).thenApply(cells -> false), true)
+                .thenCompose(isDeleted -> isDeleted ? removeJournal(bucketId) : CompletableFuture.allOf())
+                .thenCompose(x -> uncommitted(reservation))
                 .thenCompose(blobs ->
                         AsyncLoop.each(blobs.entrySet(), blob -> cancel(bucketId, blob.getValue(), blob.getKey())))
                 .thenCompose(x -> AsyncLoop.each(
                         reservation.isOfPacks() ? reservation.allIds() : List.<String>of(),
                         PARALLEL,
-                        id -> queueIfPresent(bucketId, new BlobAddress(reservation.place(), id))))
-                .thenCompose(x -> unlessDeleted(
-                        bucketId, index(bucketId).read(Bytes.EMPTY, List.of()).thenApply(cells -> false), true))
-                .thenCompose(isDeleted -> isDeleted ? storage.journal(bucketId).remove() : CompletableFuture.allOf());
+                        id -> queueIfPresent(bucketId, new BlobAddress(reservation.place(), id))));
+    }
+
+    /**
+     * Removes the journal of a deleted bucket. First releases the shared groups that it lists, because their garbage
+     * entries may be lost, and their blobs would then be taken for failed uploads.
+     */
+    CompletableFuture<Void> removeJournal(String bucketId) {
+        BucketJournal journal = storage.journal(bucketId);
+        return JournalReader.salvage(journal.all(), StoreRepair.RowRange.ALL)
+                .thenCompose(reader -> reader.filter(JournaledGarbage::isGroup)
+                        .eachPage(page -> AsyncLoop.each(
+                                page,
+                                PARALLEL,
+                                entry -> releaseIfShared(requireNonNull(JournaledGarbage.of(entry))
+                                        .blobs()))))
+                .thenCompose(x -> journal.remove());
+    }
+
+    private CompletableFuture<Boolean> releaseIfShared(List<BlobRef> group) {
+        BlobRef anchor = group.getFirst();
+        return store.attributes()
+                .attributes(anchor.place(), anchor.id())
+                .thenCompose(found -> found.containsKey(SharedData.SHARED)
+                        ? new SharedData(store, this).release(group)
+                        : completedFuture(true));
     }
 
     /** A pack may have arrived after its task has ended, or has been lost with a shard. */

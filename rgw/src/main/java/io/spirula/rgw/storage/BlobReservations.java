@@ -1,7 +1,5 @@
 package io.spirula.rgw.storage;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
@@ -218,12 +216,6 @@ public final class BlobReservations {
                 ScanPosition.start(TableSection.RESERVATION),
                 entry -> true,
                 entry -> visitor.apply(Reservation.of(entry)));
-    }
-
-    /** Removes the reservations of a bucket without a look at their ids. */
-    CompletableFuture<Void> forget(String bucketId) {
-        return each(reservation ->
-                reservation.bucketId.equals(bucketId) ? table.commit(reservation.removal()) : completedFuture(false));
     }
 
     /** Records that a due reservation has been examined. The second time, that removes it. */

@@ -201,7 +201,7 @@ public record GarbageCollector(ObjectStorage storage, BucketRegistry buckets, Id
                         : buckets.evictDeleted(bucket)
                                 .thenCompose(x -> storage.store().dropTable(bucket.rebuildTable()))
                                 .thenCompose(x -> storage.store().dropTable(bucket.table()))
-                                .thenCompose(x -> storage.journal(bucket.id()).remove())
+                                .thenCompose(x -> abandoned().removeJournal(bucket.id()))
                                 .thenRun(() -> gone.add(bucket))
                                 .thenCompose(x -> gone.size() < FORGOTTEN_AT_ONCE
                                         ? CompletableFuture.allOf()
@@ -252,10 +252,10 @@ public record GarbageCollector(ObjectStorage storage, BucketRegistry buckets, Id
                         + " data objects whose names start with {} may remain",
                 bucket.name(),
                 BlobOwner.idPrefix(bucket.id()));
-        // Copies may share parts whose garbage entries are lost, so these must not be taken for failed uploads.
-        return storage.reservations()
-                .forget(bucket.id())
-                .thenCompose(x -> storage.store().repair().orElseThrow().beginRebuild(bucket.table(), true, () -> {}))
+        return storage.store()
+                .repair()
+                .orElseThrow()
+                .beginRebuild(bucket.table(), true, () -> {})
                 .thenCompose(ranges -> AsyncLoop.each(ranges, StoreRepair.RangeRebuild::finish));
     }
 }

@@ -91,10 +91,10 @@ class RequestCostTest extends BucketScenario {
                         "overwrite", "3 round trips, 1 writes",
                         "copy", "5 round trips, 1 writes",
                         "attribute", "2 round trips, 0 writes",
-                        "deletion", "3 round trips, 0 writes",
+                        "deletion", "2 round trips, 0 writes",
                         "multipart upload", "10 round trips, 1 writes",
                         "new version", "3 round trips, 1 writes",
-                        "ACL", "6 round trips, 1 writes",
+                        "ACL", "5 round trips, 1 writes",
                         "delete marker", "2 round trips, 0 writes"));
     }
 

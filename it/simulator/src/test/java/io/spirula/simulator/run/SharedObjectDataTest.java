@@ -231,4 +231,21 @@ class SharedObjectDataTest extends BucketScenario {
         collectGarbage();
         assertContents("/other/copy", requireNonNull(stored.get("source")));
     }
+
+    @Test
+    void aDeletedBucketThatLosesItsIndexLeavesItsPartsToTheirCopy() {
+        s3.send("PUT", "/other").expect(200, "a bucket's creation");
+        putParts("source", 3);
+        copy("/bkt/source", "/other/copy");
+        List<String> index = List.of("table." + s3.bucket().table());
+        s3.send("DELETE", "/bkt/source").expect(204, "the source's deletion");
+        s3.send("DELETE", "/bkt").expect(204, "the bucket's deletion");
+        lose(index);
+
+        collectGarbage();
+
+        assertContents("/other/copy", requireNonNull(stored.get("source")));
+        deleteAndCollect("/other/copy");
+        assertThat(dataObjects()).isEmpty();
+    }
 }
