@@ -146,11 +146,16 @@ final class MemoryPools {
                                 .allMatch(e -> e.getValue().equals(shard.get(e.getKey())))) {
                     return false;
                 }
-                LOG.atDebug().log(() -> link + " changes " + object.utf8() + ": removes "
-                        + MemoryPools.names(write.removed()) + ", sets "
-                        + write.batches().stream()
-                                .map(batch -> MemoryPools.names(batch.keySet()))
-                                .toList());
+                if (LOG.isDebugEnabled()) {
+                    LOG.debug(
+                            "{} changes {}: removes {}, sets {}",
+                            link,
+                            object.utf8(),
+                            MemoryPools.names(write.removed()),
+                            write.batches().stream()
+                                    .map(batch -> MemoryPools.names(batch.keySet()))
+                                    .toList());
+                }
                 write.removed().forEach(shard.omap::remove);
                 write.removedRanges()
                         .forEach(range ->
