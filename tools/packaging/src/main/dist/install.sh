@@ -1,7 +1,7 @@
 #!/bin/sh
 # Installs the distribution that has this script as the Debian package would, on a host with systemd but without dpkg:
-# in /usr/lib/spirula, with units, users, udev rules and links in /usr/bin. Replacing a version restarts the host's
-# daemons. A second run completes an interrupted one.
+# in /usr/lib/spirula, with units, users, udev rules and links in /usr/bin. A running server restarts with the new
+# version when its manager allows it. A second run completes an interrupted one.
 #
 # usage: install.sh [--remove]
 set -eu
@@ -79,7 +79,7 @@ done
 chmod -R u=rwX,go=rX $home.new
 if [ -d $home ]; then
   rm -f $home/installed
-  sh "$source/share/system/DEBIAN/prerm" upgrade
+  sh "$source/share/system/DEBIAN/preinst" upgrade
   remove_system_files
   rm -rf $home.old
   mv $home $home.old

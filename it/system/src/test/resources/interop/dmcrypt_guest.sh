@@ -13,23 +13,9 @@ cp -r ../../tools/packaging/src/main/dist/debian/usr/libexec/spirula /usr/libexe
 mount --mkdir -t tmpfs empty /var/lib/ceph
 mkdir -p /var/lib/ceph/osd /etc/ceph /media/usb /run/cryptsetup
 
-# A JVM is too slow under emulation, so the real programs run outside.
-cat > /run/bin/ceph << END
-#!/bin/sh
-cp "\$2" "$SHARED/keyring"
-shift 2
-exec outside $2/ceph --keyring "$SHARED/keyring" "\$@"
-END
+# A JVM is too slow under emulation, so the real program runs outside.
 printf '#!/bin/sh\nexec outside %s/ceph-monstore-tool "$@"\n' "$2" > /run/bin/ceph-monstore-tool
 printf '#!/bin/sh\n' > /run/bin/systemctl
-cat > /run/bin/ceph-osd << 'END'
-#!/bin/sh -e
-cd "/var/lib/ceph/osd/ceph-$2"
-mkdir store
-echo "marker $2" > store/data
-[ ! -L block.db ] || echo "marker db $2" > block.db/data
-[ ! -L block ] || echo "marker block $2" 1<> block
-END
 chmod -R 755 /run/bin/ceph* /run/bin/systemctl
 
 set +e

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @see Rados the same calls, blocking
  */
 public final class AsyncRados {
-    private final RadosClient client;
+    final RadosClient client;
     private final @Nullable Executor callbacks;
 
     /**

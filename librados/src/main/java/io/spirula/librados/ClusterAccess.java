@@ -2,6 +2,7 @@ package io.spirula.librados;
 
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.message.mgr.MgrOpen;
+import io.spirula.common.message.mon.KvData;
 import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.pg.stats.PoolStats;
 import io.spirula.common.types.Errno;
@@ -9,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A client's access to the OSD map, the pools' statistics, the cluster log and the service map.
+ * A client's access to the OSD map, the pools' statistics, the cluster log, the config-key store and the service map.
  *
  * <p>This class is not part of the public API, and may change in any release.
  *
@@ -81,5 +82,18 @@ public final class ClusterAccess {
      */
     public static void reportService(Rados rados, String service, MgrOpen.Service state) {
         rados.client.run(() -> rados.client.reportService(service, state));
+    }
+
+    public static void reportService(AsyncRados rados, String service, MgrOpen.Service state) {
+        rados.client.run(() -> rados.client.reportService(service, state));
+    }
+
+    /**
+     * Follows the config-key entries with a prefix for as long as the client is connected.
+     *
+     * @param changes runs on the client's reactor and must not block
+     */
+    public static void watchConfigKeys(AsyncRados rados, String prefix, Consumer<KvData> changes) {
+        rados.client.run(() -> rados.client.watchConfigKeys(prefix, changes));
     }
 }

@@ -17,6 +17,7 @@ import io.spirula.common.maps.mgr.MgrMap;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.mgr.MgrOpen;
+import io.spirula.common.message.mon.KvData;
 import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.message.mon.LogMessage;
 import io.spirula.common.message.mon.MgrMapMessage;
@@ -103,6 +104,7 @@ final class RadosClient
     private final AtomicBoolean isClosing = new AtomicBoolean();
     private String logSubscription = "";
     private Consumer<LogEntry> logLine = line -> {};
+    private Consumer<KvData> configKeyChanges = changes -> {};
     private long locks;
     private volatile @Nullable OsdMap osdMap;
     private volatile long globalId;
@@ -463,6 +465,12 @@ final class RadosClient
         monClient.subscribe(logSubscription, 0);
     }
 
+    /** Subscribes to the config-key entries with a prefix. Passes all of them on first, and then each change. */
+    void watchConfigKeys(String prefix, Consumer<KvData> changes) {
+        configKeyChanges = changes;
+        monClient.subscribe("kv:" + prefix, 0);
+    }
+
     // Events.
 
     @Override
@@ -495,6 +503,9 @@ final class RadosClient
         } else if (message instanceof LogMessage log) {
             monClient.got(logSubscription, log.version());
             log.entries().forEach(logLine);
+        } else if (message instanceof KvData keys) {
+            monClient.got("kv:" + keys.prefix(), keys.version());
+            configKeyChanges.accept(keys);
         } else if (!daemonCommands.dispatch(message)) {
             objecter.dispatch(connection, message);
         }

@@ -1,15 +1,19 @@
 package io.spirula.host;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.spirula.common.config.ConfigException;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
 import io.spirula.common.types.EntityName;
-import io.spirula.host.plan.ClusterCommand;
-import io.spirula.host.plan.ClusterState;
+import io.spirula.common.types.Uuid;
 import io.spirula.host.setup.ClusterCommandClient;
+import io.spirula.host.setup.NewOsd;
+import io.spirula.librados.CommandResult;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosBuilder;
 import io.spirula.librados.RadosException;
+import io.spirula.mgr.plan.ClusterCommand;
+import io.spirula.mgr.plan.ClusterState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +66,26 @@ record ClusterAdmin(Rados rados) implements ClusterCommandClient, AutoCloseable 
                 .map(command -> rados.async().monCommand(command.json(), command.input()))
                 .toList()
                 .forEach(answer -> Futures.await(answer).orThrow());
+    }
+
+    /**
+     * Asks the manager to give an OSD's place to a prepared disk. Returns the id that the disk takes, or
+     * {@link NewOsd#ANY_ID} if it becomes a further OSD, which is filled first.
+     *
+     * @throws ConfigException if the manager refuses
+     */
+    int replace(int osd, Uuid successor, boolean isDryRun) throws InterruptedException {
+        ClusterCommand order = ClusterCommand.of("orch osd replace", "id", osd, "uuid", successor, "dry_run", isDryRun);
+        CommandResult answer = order.send(rados);
+        // The PGs need a moment to peer and report after an OSD has stopped or started.
+        for (long polls = TIMEOUT.toSeconds(); answer.code() != 0 && polls > 0; polls--) {
+            Thread.sleep(Duration.ofSeconds(1));
+            answer = order.send(rados);
+        }
+        if (answer.code() != 0) {
+            throw new ConfigException(answer.status());
+        }
+        return Integer.parseInt(answer.output().utf8().strip());
     }
 
     /** Returns an entity's key in Base64. */

@@ -2,14 +2,17 @@ package io.spirula.host;
 
 import io.spirula.host.disk.DiskDirectory;
 import io.spirula.host.disk.Membership;
-import io.spirula.host.plan.ClusterState;
-import io.spirula.host.plan.KnownDisk;
-import io.spirula.host.plan.RetiredDisk;
+import io.spirula.mgr.plan.Assignment;
+import io.spirula.mgr.plan.ClusterState;
+import io.spirula.mgr.plan.KnownDisk;
+import io.spirula.mgr.plan.RetiredDisk;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,13 +20,25 @@ import org.jspecify.annotations.Nullable;
  * found.
  */
 final class ClusterLink {
+    private static final Duration PERIOD = Duration.ofSeconds(2);
+
     /** The directories by the numbers of their OSDs. A number has at most one. */
     private final Map<Integer, DiskDirectory> present = new ConcurrentHashMap<>();
 
     private final Map<Integer, DiskDirectory> monitorSlots = new HashMap<>();
     private volatile Membership membership;
     private volatile @Nullable Snapshot latest;
+    private volatile Map<String, String> announced = Map.of();
+    private volatile boolean isStopped;
     private long events;
+
+    /** The uuids of the OSDs whose stores this server has deleted. */
+    final Set<String> erased = ConcurrentHashMap.newKeySet();
+
+    /** Work that a thread of the server repeats. */
+    interface Task {
+        void run() throws InterruptedException;
+    }
 
     /** A state of the cluster, and the session that has read it. */
     record Snapshot(ClusterAdmin admin, ClusterState state) {}
@@ -42,8 +57,52 @@ final class ClusterLink {
         return latest;
     }
 
-    void publish(@Nullable Snapshot snapshot) {
+    Assignment assignment(Snapshot cluster) {
+        return new Assignment(cluster.state(), membership.host());
+    }
+
+    synchronized void addDisk(DiskDirectory disk) {
+        membership = membership.withDisk(disk.toString());
+    }
+
+    /** Returns the addresses that a disk has had from {@code spirula set-address} since the quorum was lost. */
+    Map<String, String> announced() {
+        return announced;
+    }
+
+    void announce(Map<String, String> addresses) {
+        announced = addresses.isEmpty() ? announced : addresses;
+    }
+
+    /** Starts a thread that runs a task at each new state, and every few seconds, until {@link #stop}. */
+    void follow(String name, Task task, BooleanSupplier isDone) {
+        Thread.ofPlatform().name(name).daemon().start(() -> {
+            try {
+                for (long seen = 0; !isStopped && !isDone.getAsBoolean(); seen = awaitNews(seen, PERIOD)) {
+                    task.run();
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
+    }
+
+    /** Ends the threads of {@link #follow}, and lets them start no further daemon. */
+    synchronized void stop() {
+        isStopped = true;
+        publish(null);
+    }
+
+    /** Starts a daemon, unless the server is stopping. */
+    synchronized void unlessStopped(Runnable start) {
+        if (!isStopped) {
+            start.run();
+        }
+    }
+
+    synchronized void publish(@Nullable Snapshot snapshot) {
         if (snapshot != null) {
+            announced = Map.of();
             membership = membership.withMonitors(snapshot.state.monHost(), snapshot.state.monitorHosts());
         }
         latest = snapshot;
@@ -57,7 +116,7 @@ final class ClusterLink {
 
     /** Waits for the next state, unless one has arrived since the call that returned {@code seen}. */
     @SuppressWarnings("WaitNotInLoop") // An early return only makes the caller look again.
-    synchronized long awaitNews(long seen, Duration timeout) throws InterruptedException {
+    private synchronized long awaitNews(long seen, Duration timeout) throws InterruptedException {
         if (events == seen) {
             wait(timeout.toMillis());
         }
@@ -93,11 +152,11 @@ final class ClusterLink {
         present.values().remove(disk);
     }
 
-    /** Returns the disks that this machine should have, and has in none of its directories. */
+    /** Returns the labeled disks that this machine should have, and has in none of its directories. */
     List<KnownDisk> missing(ClusterState state) {
         return state.disks().stream()
                 .filter(disk -> disk.host().equals(membership.host()) && !present.containsKey(disk.osd()))
-                .filter(disk -> !RetiredDisk.isRetired(state, disk))
+                .filter(disk -> !disk.isAttached() && !RetiredDisk.isRetired(state, disk))
                 .toList();
     }
 }

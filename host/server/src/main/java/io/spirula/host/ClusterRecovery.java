@@ -14,9 +14,9 @@ import io.spirula.host.disk.DiskDirectory;
 import io.spirula.host.disk.DiskSet;
 import io.spirula.host.disk.Membership;
 import io.spirula.host.disk.RecoveryNotes;
-import io.spirula.host.plan.ClusterCommand;
-import io.spirula.host.plan.PgSummary;
-import io.spirula.host.plan.RecoveryPlan;
+import io.spirula.mgr.plan.ClusterCommand;
+import io.spirula.mgr.plan.PgSummary;
+import io.spirula.mgr.plan.RecoveryPlan;
 import io.spirula.mon.daemon.StoppedMonitor;
 import io.spirula.osd.daemon.OsdMain;
 import io.spirula.osd.store.StoreException;
@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 
@@ -60,7 +61,7 @@ public final class ClusterRecovery {
             DaemonLogControl log,
             PrintStream out)
             throws IOException, InterruptedException {
-        DiskSet disks = DiskSet.examine(directories);
+        DiskSet disks = DiskSet.examine(directories).withAddedDisks();
         secrets.requireKey(disks);
         ServerStartup.lock(disks);
         ClusterRecovery recovery = new ClusterRecovery(disks, out);
@@ -71,7 +72,13 @@ public final class ClusterRecovery {
         ServerOptions options = ServerOptions.storageOnly(
                 directories, HostNetwork.isOwn(last.address()) ? last.address() : null, secrets);
         RunningHost host = new RunningHost(
-                process, options, disks, new ServerStartup(options, disks, out).prepare(false), false, null, log);
+                process,
+                options,
+                disks,
+                new ServerStartup(options, disks, out).prepare(false, Map.of()),
+                false,
+                new TokenDiscovery(options),
+                log);
         try {
             recovery.activatePgs(host);
         } finally {
@@ -141,7 +148,10 @@ public final class ClusterRecovery {
                 .mapToInt(StoppedMonitor::osdMapEpoch)
                 .max()
                 .orElse(0);
-        disks.onEach(disks.labels().keySet(), Duration.ofMinutes(10), ClusterRecovery::newestMap)
+        disks.onEach(
+                        disks.isHome() ? List.of() : disks.labels().keySet(),
+                        Duration.ofMinutes(10),
+                        ClusterRecovery::newestMap)
                 .forEach((disk, epoch) -> {
                     if (epoch > known) {
                         throw new ConfigException("the monitor stores are outdated: they end at OSD map " + known
@@ -164,9 +174,8 @@ public final class ClusterRecovery {
         String waiting = "the monitors or the OSDs have not started";
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (System.nanoTime() - deadline < 0 && host.pause(POLL)) {
-            ClusterLink.Snapshot cluster = host.refresh()
-                    .filter(now -> host.agents.stream().allMatch(agent -> agent.isSettled(now.state())))
-                    .orElse(null);
+            ClusterLink.Snapshot cluster =
+                    host.refresh().filter(host::isSettled).orElse(null);
             if (cluster == null) {
                 continue;
             }

@@ -15,8 +15,8 @@ import io.spirula.common.types.EntityType;
 import io.spirula.console.forward.ActiveConsole;
 import io.spirula.console.forward.ConsoleForwarder;
 import io.spirula.host.disk.Membership;
-import io.spirula.host.plan.ClusterCommand;
 import io.spirula.mgr.dashboard.account.DashboardUserStore;
+import io.spirula.mgr.plan.ClusterCommand;
 import io.spirula.rgw.daemon.FrontendEndpoint;
 import io.spirula.rgw.daemon.RgwMain;
 import io.spirula.rgw.storage.User;
@@ -88,15 +88,14 @@ final class ConsoleSetup {
         ConsoleForwarder.yieldPort(address);
     }
 
-    void update(ClusterLink.Snapshot cluster, Membership machine, RgwMain.@Nullable Started gateway)
-            throws IOException {
+    void update(ClusterLink.Snapshot cluster, Membership machine, HostServices services) throws IOException {
+        RgwMain.Started gateway = services.listening();
         if (gateway != null) {
             followRootKeys(cluster, gateway);
         }
         User.AccessKey key = keyForPages();
         List<ClusterCommand> wanted = new ArrayList<>();
-        // The console is on the coordinator, because the leading monitor has the active manager.
-        if (cluster.state().isCoordinator(machine.host())) {
+        if (cluster.state().hasManager(machine.host())) {
             File chain = endpoint.certificates();
             File secret = endpoint.key();
             if (chain != null && secret != null) {
@@ -106,10 +105,11 @@ final class ConsoleSetup {
                         .withInput(Bytes.of(TextFile.read(secret.toPath()))));
             }
             if (gateway != null && key != null) {
+                FrontendEndpoint s3 = ServerOptions.mainOf(services.endpoints());
                 String publicUrl = Config.of(new EntityName(EntityType.MGR, machine.host()), options.conf())
                         .ifSet(MGR_DASHBOARD_S3_PUBLIC_URL)
                         .orElse(ServerOptions.url(
-                                endpoint, machine.address(), endpoint.address().getPort()));
+                                s3, machine.address(), s3.address().getPort()));
                 wanted.add(ClusterCommand.of(
                                 "dashboard connect-rgw", "url", gateway.urls().getFirst(), "public_url", publicUrl)
                         .withInput(Json.render(json(key), "json")));

@@ -19,15 +19,15 @@ import io.spirula.host.disk.DiskDirectory;
 import io.spirula.host.disk.DiskLabel;
 import io.spirula.host.disk.DiskSet;
 import io.spirula.host.disk.Membership;
-import io.spirula.host.plan.ClusterCommand;
-import io.spirula.host.plan.ClusterState;
-import io.spirula.host.plan.KnownDisk;
-import io.spirula.host.plan.MonitorPlan;
-import io.spirula.host.plan.MonitorTurn;
-import io.spirula.host.plan.RetiredDisk;
 import io.spirula.host.setup.NewCluster;
 import io.spirula.host.setup.NewOsd;
 import io.spirula.librados.RadosException;
+import io.spirula.mgr.plan.Assignment;
+import io.spirula.mgr.plan.ClusterCommand;
+import io.spirula.mgr.plan.ClusterState;
+import io.spirula.mgr.plan.KnownDisk;
+import io.spirula.mgr.plan.MonitorPlan;
+import io.spirula.mgr.plan.RetiredDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +50,6 @@ import org.slf4j.LoggerFactory;
  */
 final class DiskAgent {
     private static final Logger LOG = LoggerFactory.getLogger(DiskAgent.class);
-    private static final Duration PERIOD = Duration.ofSeconds(2);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     /** The failures in a row after which a monitor on a working disk gets a new store. */
@@ -59,10 +58,9 @@ final class DiskAgent {
     private final DiskDirectory disk;
     private final ClusterLink link;
     private final HostDaemons daemons;
-    private final MonitorTurn turn = new MonitorTurn(System.nanoTime());
 
     /** Whether an empty directory may become a further disk. That is decided once, so that no later event causes it. */
-    private boolean mayAdd;
+    private volatile boolean mayAdd;
 
     /** The uuid of the disk whose daemons run, or null if the directory has none. */
     private @Nullable Uuid attached;
@@ -78,7 +76,6 @@ final class DiskAgent {
 
     private volatile boolean hasLooked;
     private volatile int id = -1;
-    private boolean isStopped;
 
     DiskAgent(DiskDirectory disk, ClusterLink link, HostDaemons daemons, boolean mayAdd) {
         this.disk = disk;
@@ -87,22 +84,27 @@ final class DiskAgent {
         this.mayAdd = mayAdd;
     }
 
+    /** @param disks the disks with which the server has started */
     void start(DiskSet disks) {
-        if (!disks.isEmpty(disk) && !disks.isRemoved(disk) && !disks.labels().containsKey(disk)) {
+        if (disks.all().contains(disk)
+                && !disks.isEmpty(disk)
+                && !disks.isRemoved(disk)
+                && !disks.labels().containsKey(disk)) {
             problem = "it has failed or hung at the start";
             hasLooked = true;
         }
-        Thread.ofPlatform().name("disk").daemon().start(() -> {
-            try {
-                disks.awaitIdle(disk);
-                for (long seen = 0; !isStopped(); seen = link.awaitNews(seen, PERIOD)) {
+        link.follow(
+                "disk",
+                () -> {
+                    disks.awaitIdle(disk);
                     problem = attempt();
                     hasLooked = true;
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        });
+                },
+                () -> false);
+    }
+
+    DiskDirectory disk() {
+        return disk;
     }
 
     /** Returns what keeps the disk from serving, or an empty string. */
@@ -159,14 +161,15 @@ final class DiskAgent {
 
     private String considerEmpty() throws IOException, InterruptedException {
         ClusterLink.Snapshot cluster = link.latest();
-        if (cluster == null) {
-            return mayAdd ? "" : "it is empty";
+        if (cluster == null || disk.isHome()) {
+            return mayAdd && !disk.isHome() ? "" : "it is empty";
         }
         List<KnownDisk> missing = link.missing(cluster.state());
         for (KnownDisk old : missing) { // Among peers, the old disk becomes a SupersededDisk.
-            mayAdd &= daemons.peers() != null && !disk.isMountPointOf(old);
+            mayAdd &= daemons.discovery().peers().isPresent() && !disk.isMountPointOf(old);
         }
-        OptionalInt number = mayAdd ? OptionalInt.of(-1) : ReplacementRequest.accept(disk, link, cluster.admin());
+        Uuid uuid = Uuid.random(new SecureRandom());
+        OptionalInt number = mayAdd ? OptionalInt.of(-1) : ReplacementRequest.accept(disk, uuid, link, cluster.admin());
         unused = number.isEmpty() && missing.isEmpty()
                 ? "is empty"
                         + MountCheck.ofProcess()
@@ -180,8 +183,7 @@ final class DiskAgent {
                     : "it is empty while a disk is missing: mount that disk, or run 'spirula replace-disk "
                             + ShellWords.quoted(disk.toString()) + "' if this is its replacement";
         }
-        disk.claim(new DiskLabel(
-                link.membership(), Uuid.random(new SecureRandom()), number.getAsInt(), DiskLabel.Stage.NEW, 0));
+        disk.claim(new DiskLabel(link.membership(), uuid, number.getAsInt(), DiskLabel.Stage.NEW, 0));
         MountCheck.ofProcess().note(disk.path());
         link.wake();
         return "";
@@ -195,13 +197,25 @@ final class DiskAgent {
         }
         DiskLabel label = found.with(machine);
         ClusterLink.Snapshot cluster = link.latest();
+        if (cluster == null) {
+            link.announce(disk.announced());
+        } else if (label.isHome() && link.assignment(cluster).isGone()) {
+            if (detach()) {
+                disk.giveUp(label);
+            }
+            return "";
+        } else {
+            disk.forgetAnnounced();
+        }
         if (cluster != null
                 && wasRemoved(label, cluster.state())
                 && wasRemoved(label, cluster.admin().state())) {
             if (detach() && !cluster.state().monitors().containsKey(label.monitor())) {
                 disk.deleteMonitor();
                 // Monitors from a backup may know none of a machine's disks, which then have its only key.
-                if (isDrained(label, cluster.state()) || link.hasAnyOsd()) {
+                if (isDrained(label, cluster.state())
+                        || link.hasAnyOsd()
+                        || link.assignment(cluster).isGone()) {
                     disk.giveUp(label);
                 }
             }
@@ -221,35 +235,25 @@ final class DiskAgent {
         } else {
             disk.lock();
         }
-        if (cluster != null && cluster.state().isInMaintenance(machine.host())) {
-            // A monitor that starts while no quorum answers stays for as long as the others need it.
-            stopDaemons(cluster.state().hasQuorumBesideMaintenance());
-            if (label.stage() == DiskLabel.Stage.READY) {
-                updateClientFiles(label, cluster);
+        if (cluster == null) {
+            if (monitor == null && disk.hasMonitor()) {
+                startMonitor(label);
             }
             return "";
         }
-        if (monitor == null && disk.hasMonitor()) {
-            startMonitor(label);
+        Assignment assignment = link.assignment(cluster);
+        if (!label.isHome()) {
+            label = followOsd(label, cluster, assignment);
         }
-        if (cluster == null) {
-            return "";
-        }
-        if (label.stage() != DiskLabel.Stage.READY) {
-            label = createOsd(label, cluster.admin());
-        }
-        if (isRetired(label, cluster.state())) {
-            stopDaemons(false);
-            unused = "is osd." + label.osd() + ", which 'spirula remove-osd' is removing";
-        } else if (isDrained(label, cluster.state())) {
-            forgetErasure(label, cluster); // Its removal was cancelled, so it may get the only copy of something.
-        } else if (osd == null) {
-            register(label, cluster);
-            startOsd(label, cluster.state());
+        if (assignment.mayRun("mon." + label.monitor())) {
+            followMonitorPlan(label, cluster, assignment);
         } else {
-            ReplacementRequest.followSize(label.osd(), cluster);
+            if (assignment.stopsMonitor(label.monitor())
+                    && Supervisor.stop(monitor().toList(), STOP_TIMEOUT)) {
+                monitor = null;
+            }
+            updateClientFiles(label, cluster);
         }
-        followMonitorPlan(label, cluster);
         return osd().filter(Supervisor::isWaiting)
                 .flatMap(failed -> Stream.ofNullable(failed.lastFailure()))
                 .map(DiskSet::describe)
@@ -257,11 +261,32 @@ final class DiskAgent {
                 .orElse("");
     }
 
+    /** Creates, starts or stops the OSD, and returns the label that the disk then has. */
+    private DiskLabel followOsd(DiskLabel found, ClusterLink.Snapshot cluster, Assignment assignment)
+            throws IOException, InterruptedException {
+        DiskLabel label = found.stage() == DiskLabel.Stage.READY || assignment.rests()
+                ? found
+                : createOsd(found, cluster.admin());
+        if (assignment.isRetired(label.uuid())) {
+            stopDaemons(false);
+            unused = "is osd." + label.osd() + ", which is being removed";
+        } else if (!assignment.mayRun("osd." + label.osd())) {
+            stopDaemons(false);
+        } else if (isDrained(label, cluster.state())) {
+            forgetErasure(label, cluster); // Its removal was cancelled, so it may get the only copy of something.
+        } else if (osd == null) {
+            register(label, cluster);
+            link.unlessStopped(() -> osd = daemons.startOsd(disk, label, cluster.state()));
+        }
+        return label;
+    }
+
     /** Deletes the store of a disk that is given up, but only if it was drained: it may have the last copy of data. */
     private String finishRemoval(DiskLabel label) throws IOException {
         unused = whyRemoved(label);
         ClusterLink.Snapshot cluster = link.latest();
         if (cluster == null
+                || label.isHome()
                 || !label.membership().fsid().equals(link.membership().fsid())) {
             return "";
         }
@@ -271,6 +296,7 @@ final class DiskAgent {
             }
         } else if (isDrained(label, cluster.state())) {
             disk.deleteOsd();
+            link.erased.add(label.uuid().toString());
             forgetErasure(label, cluster);
         }
         return "";
@@ -281,7 +307,9 @@ final class DiskAgent {
     }
 
     private static String whyRemoved(DiskLabel label) {
-        return "was osd." + label.osd() + ", which has been replaced or removed: empty it to use it again";
+        return label.isHome()
+                ? "was the home of a host that has been removed"
+                : "was osd." + label.osd() + ", which has been replaced or removed: empty it to use it again";
     }
 
     private static boolean isDrained(DiskLabel label, ClusterState state) {
@@ -290,11 +318,6 @@ final class DiskAgent {
 
     private static boolean wasRemoved(DiskLabel label, ClusterState state) {
         return label.stage() == DiskLabel.Stage.READY && !state.hasOsd(label.osd(), label.uuid());
-    }
-
-    private static boolean isRetired(DiskLabel label, ClusterState state) {
-        return state.disks().stream()
-                .anyMatch(known -> known.uuid().equals(label.uuid()) && RetiredDisk.isRetired(state, known));
     }
 
     private DiskLabel createOsd(DiskLabel label, ClusterAdmin admin) throws IOException, InterruptedException {
@@ -314,23 +337,27 @@ final class DiskAgent {
         }
     }
 
-    private void followMonitorPlan(DiskLabel label, ClusterLink.Snapshot cluster)
+    private void followMonitorPlan(DiskLabel label, ClusterLink.Snapshot cluster, Assignment assignment)
             throws IOException, InterruptedException {
         ClusterState state = cluster.state();
         String name = label.monitor();
-        turn.next(state, name, System.nanoTime()).ifPresent(cluster.admin()::change);
+        if (monitor == null && disk.hasMonitor()) {
+            startMonitor(label);
+        }
         Supervisor running = monitor;
         boolean isMember = state.monitors().containsKey(name);
         // A new store does not help a monitor that cannot get its wrapping key.
         boolean isBroken = running == null
                 || running.isWaiting()
                         && running.failures() >= MONITOR_FAILURES
+                        && !label.isHome() // Its store may be the work of an operator, or another program may have it
+                        // open.
                         && (daemons.secrets().wrapping().isNone()
                                 || !(running.lastFailure() instanceof ConfigException));
         if (isMember
                 && isBroken
                 && !state.quorum().contains(name)
-                && state.map().isUp(label.osd())) {
+                && (label.isHome() || state.map().isUp(label.osd()))) {
             cluster.admin().change(MonitorPlan.remove(name)); // A new store must not vote under the old one's name.
         } else if (!isMember
                 && running != null
@@ -341,7 +368,9 @@ final class DiskAgent {
                 disk.deleteMonitor();
                 link.releaseMonitorSlot(disk);
             }
-        } else if (running == null && turn.hasTurn()) {
+        } else if (running == null
+                && assignment.addsMonitor(name)
+                && new Assignment(cluster.admin().state(), assignment.host()).addsMonitor(name)) {
             addMonitor(label, cluster);
         } else {
             updateClientFiles(label, cluster);
@@ -349,7 +378,10 @@ final class DiskAgent {
     }
 
     private void updateClientFiles(DiskLabel label, ClusterLink.Snapshot cluster) throws IOException {
-        if (!label.membership().equals(membershipOnDisk) || disk.hasLostKeyring()) {
+        if (label.isHome() && !disk.hasMonitor()) { // Its own key can be revoked, and the administrator's is shared.
+            disk.write(label);
+        } else if ((label.isHome() || label.stage() == DiskLabel.Stage.READY)
+                && (!label.membership().equals(membershipOnDisk) || disk.hasLostKeyring())) {
             disk.write(label);
             WrappingKey wrapping = daemons.secrets().wrapping();
             if (!wrapping.isNone()) {
@@ -390,27 +422,17 @@ final class DiskAgent {
         startMonitor(placed);
     }
 
-    private synchronized void startMonitor(DiskLabel label) {
+    private void startMonitor(DiskLabel label) {
         monitorAddress = label.monitorAddress();
-        monitor = isStopped ? null : daemons.startMonitor(disk, label);
+        link.unlessStopped(() -> monitor = daemons.startMonitor(disk, label));
     }
 
-    private synchronized void startOsd(DiskLabel label, ClusterState state) {
-        osd = isStopped ? null : daemons.startOsd(disk, label, state);
-    }
-
-    /** Starts no further daemon. The caller stops those that run. */
-    synchronized void stop() {
-        isStopped = true;
+    void forgetKeyring() {
         try {
             disk.forgetKeyring();
         } catch (IOException e) {
             LOG.warn("cannot delete the administrator's keyring: {}", e.toString());
         }
-    }
-
-    private synchronized boolean isStopped() {
-        return isStopped;
     }
 
     Stream<Supervisor> osd() {
@@ -435,7 +457,10 @@ final class DiskAgent {
     boolean isSettled(ClusterState state) {
         return !problem.isEmpty()
                 || !unused.isEmpty()
-                || id >= 0 && state.map().isUp(id) && osd().noneMatch(Supervisor::isStarting);
+                || disk.isHome() && hasLooked
+                || id >= 0
+                        && (state.map().isUp(id) && osd().noneMatch(Supervisor::isStarting)
+                                || !new Assignment(state, link.membership().host()).mayRun("osd." + id));
     }
 
     /** Returns the ceph.conf on the disk if the disk works. */

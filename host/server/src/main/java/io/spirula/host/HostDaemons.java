@@ -15,6 +15,7 @@ import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
+import io.spirula.common.types.Uuid;
 import io.spirula.host.daemon.DaemonHost;
 import io.spirula.host.daemon.HostMemory;
 import io.spirula.host.daemon.Supervisor;
@@ -22,13 +23,12 @@ import io.spirula.host.disk.DiskDirectory;
 import io.spirula.host.disk.DiskLabel;
 import io.spirula.host.disk.DiskSet;
 import io.spirula.host.disk.Membership;
-import io.spirula.host.peer.PeerWatcher;
-import io.spirula.host.plan.ClusterState;
-import io.spirula.host.plan.KnownDisk;
-import io.spirula.host.plan.NodePlan;
 import io.spirula.host.setup.NewOsd;
 import io.spirula.mds.daemon.MdsMain;
 import io.spirula.mgr.daemon.MgrDaemon;
+import io.spirula.mgr.plan.ClusterState;
+import io.spirula.mgr.plan.KnownDisk;
+import io.spirula.mgr.plan.NodePlan;
 import io.spirula.mon.daemon.FollowedAddresses;
 import io.spirula.mon.daemon.MonMain;
 import io.spirula.osd.daemon.OsdMain;
@@ -42,7 +42,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -54,14 +53,15 @@ import org.jspecify.annotations.Nullable;
  * Configures and starts the ordinary daemons within this process.
  *
  * @param membership asked at each start of a daemon, because the monitors change
- * @param peers null without {@code --peers}
- * @param presentMonitors the monitors that run here and on the peers, as entries of {@code mon_host}
+ * @param memory asked at each start of a daemon, because disks may be added
+ * @param presentMonitors where the monitors may be now, as entries of {@code mon_host}
  */
 record HostDaemons(
         ServerOptions options,
-        HostMemory memory,
+        boolean hasHome,
+        Supplier<HostMemory> memory,
         Supplier<Membership> membership,
-        @Nullable PeerWatcher peers,
+        Discovery discovery,
         Supplier<List<String>> presentMonitors,
         DaemonLogControl log) {
     /** The crash reports of the daemons without a disk. Nobody can create the directory in advance. */
@@ -74,24 +74,23 @@ record HostDaemons(
                 .collect(Collectors.joining(","));
         Map<String, String> deployment = new TreeMap<>(
                 Map.of(DeploymentMetadata.KIND, DeploymentMetadata.SERVER, DeploymentMetadata.DISKS, disks));
-        if (peers != null) {
-            deployment.put(DeploymentMetadata.HAS_PEERS, "true");
+        deployment.putAll(discovery.metadata());
+        if (hasHome) {
+            deployment.put(DeploymentMetadata.HAS_HOME, "true");
         }
-        node().ifPresent(node -> deployment.put(DeploymentMetadata.NODE, node));
-        return new DaemonHost(membership.get().host(), memory::bytesOf, deployment);
+        return new DaemonHost(membership.get().host(), type -> memory.get().bytesOf(type), deployment);
     }
 
-    Optional<String> node() {
-        return Optional.ofNullable(peers).map(watcher -> watcher.options().node());
-    }
-
+    /** The daemons of a home choose their addresses and have admin sockets, as separate ones do. */
     private Config config(EntityName name, Map<String, String> own) {
         Membership machine = membership.get();
         String address = machine.address().contains(":") ? "[" + machine.address() + "]" : machine.address();
         return new ServerConf(options.conf())
                 .of(name)
-                .withDefaults(Map.of("admin_socket", "", "host", machine.host()))
-                .with(Map.of("fsid", machine.fsid().toString(), "mon_host", machine.monHost(), "public_addr", address))
+                .withDefaults(
+                        hasHome ? Map.of("host", machine.host()) : Map.of("admin_socket", "", "host", machine.host()))
+                .with(Map.of("fsid", machine.fsid().toString(), "mon_host", machine.monHost()))
+                .with(hasHome && options.address() == null ? Map.of() : Map.of("public_addr", address))
                 .with(options.secrets().options())
                 .with(own);
     }
@@ -106,33 +105,20 @@ record HostDaemons(
 
     Supervisor startMonitor(DiskDirectory disk, DiskLabel label) {
         EntityName name = new EntityName(EntityType.MON, label.monitor());
-        FrontendEndpoint endpoint = options.mainEndpoint();
-        InetAddress bound = endpoint.address().getAddress();
-        Map<String, String> own = Map.of(
+        var listening = new InetSocketAddress(
+                HostNetwork.ofListeningMonitors(label.membership()),
+                label.monitorAddress().port());
+        Map<String, String> own = new TreeMap<>(Map.of(
                 "mon_data",
                 disk.monitor().toString(),
-                "osd_crush_chooseleaf_type",
-                "0",
                 "public_addr",
                 "v2:" + label.monitorAddress().hostPort(),
-                "mgr/dashboard/server_addr",
-                bound.isAnyLocalAddress() ? "::" : bound.getHostAddress(),
-                "mgr/dashboard/server_port",
-                Integer.toString(options.portOfConsole()),
-                "mgr/dashboard/ssl_server_port",
-                Integer.toString(options.portOfConsole()),
-                "mgr/dashboard/ssl",
-                Boolean.toString(endpoint.certificates() != null));
-        if (peers == null) {
-            return host().start(
-                            name,
-                            owner -> MonMain.host(owner, monitorConfig(name, own), log, MgrDaemon::factory, _ -> {}));
+                "public_bind_addr",
+                "v2:" + EntityAddr.msgr2(listening, 0).hostPort()));
+        if (!hasHome) {
+            own.putAll(consoleOptions());
+            own.put("osd_crush_chooseleaf_type", "0");
         }
-        Membership machine = label.membership();
-        var listening = new InetSocketAddress(
-                HostNetwork.ofListeningMonitors(machine), label.monitorAddress().port());
-        Map<String, String> bind = Map.of(
-                "public_bind_addr", "v2:" + EntityAddr.msgr2(listening, 0).hostPort());
         var addresses = new FollowedAddresses(
                 EntityAddrs.of(label.monitorAddress()),
                 () -> presentMonitors.get().stream()
@@ -142,12 +128,21 @@ record HostDaemons(
         return host().start(
                         name,
                         owner -> MonMain.host(
-                                owner,
-                                monitorConfig(name, own).with(bind),
-                                addresses,
-                                log,
-                                MgrDaemon::factory,
-                                _ -> {}));
+                                owner, monitorConfig(name, own), addresses, log, MgrDaemon::factory, _ -> {}));
+    }
+
+    private Map<String, String> consoleOptions() {
+        FrontendEndpoint endpoint = options.mainEndpoint();
+        InetAddress bound = endpoint.address().getAddress();
+        return Map.of(
+                "mgr/dashboard/server_addr",
+                bound.isAnyLocalAddress() ? "::" : bound.getHostAddress(),
+                "mgr/dashboard/server_port",
+                Integer.toString(options.portOfConsole()),
+                "mgr/dashboard/ssl_server_port",
+                Integer.toString(options.portOfConsole()),
+                "mgr/dashboard/ssl",
+                Boolean.toString(endpoint.certificates() != null));
     }
 
     /** Gives the manager's console the same trusted proxies as the gateway. */
@@ -160,19 +155,13 @@ record HostDaemons(
                 .orElse(config);
     }
 
-    private Config osdConfig(DiskDirectory disk, DiskLabel label) {
-        return config(
-                NewOsd.name(label.osd()),
-                Map.of(
-                        "osd_data",
-                        disk.osd().toString(),
-                        "osd_uuid",
-                        label.uuid().toString(),
-                        "key",
-                        osdKey(disk, NewOsd.name(label.osd()))));
+    private Config osdConfig(Path directory, int osd, Uuid uuid) {
+        return config(NewOsd.name(osd), Map.of("osd_data", directory.toString(), "osd_uuid", uuid.toString()));
     }
 
-    private String osdKey(DiskDirectory disk, EntityName name) {
+    /** Returns the configuration of the OSD on a labeled disk, whose keyring has the server's wrapping key. */
+    private Config osdConfig(DiskDirectory disk, DiskLabel label) {
+        EntityName name = NewOsd.name(label.osd());
         try {
             secrets().reseal(disk.osdKeyring());
             Keyring keyring = secrets().keyring(disk.osdKeyring()).requireUsable(name);
@@ -180,10 +169,15 @@ record HostDaemons(
             if (key == null) {
                 throw new ConfigException(keyring.missingKeyMessage(name));
             }
-            return key.toBase64();
+            return osdConfig(disk.osd(), label.osd(), label.uuid()).with(Map.of("key", key.toBase64()));
         } catch (IOException e) {
             throw new ConfigException("can't read the key: " + DiskSet.describe(e), e);
         }
+    }
+
+    private Config osdConfig(KnownDisk disk) {
+        return osdConfig(Path.of(disk.path()), disk.osd(), disk.uuid())
+                .with(Map.of("keyring", disk.path() + "/keyring"));
     }
 
     /** Creates the directory of an OSD that has never run, in place of an incomplete one. */
@@ -195,44 +189,75 @@ record HostDaemons(
         host().createOsd(osdConfig(disk, label));
     }
 
+    /** Creates the store of an attached OSD, whose directory has its keyring and its links. */
+    void createOsd(KnownDisk disk) throws InterruptedException {
+        host().createOsd(osdConfig(disk));
+    }
+
     Supervisor startOsd(DiskDirectory disk, DiskLabel label, ClusterState state) {
+        return startOsd(label.osd(), () -> osdConfig(disk, label), state);
+    }
+
+    Supervisor startOsd(KnownDisk disk, ClusterState state) {
+        return startOsd(disk.osd(), () -> osdConfig(disk), state);
+    }
+
+    private Supervisor startOsd(int osd, Supplier<Config> config, ClusterState state) {
         // The NodePlan may have given the OSD the host of another server.
-        Map<String, String> place =
-                NodePlan.knowsNodeOf(state, label.membership().host())
-                                && !state.hostOf(label.osd()).isEmpty()
-                        ? Map.of("osd_crush_update_on_start", "false")
-                        : Map.of();
-        return host().start(
-                        NewOsd.name(label.osd()),
-                        owner -> OsdMain.host(owner, osdConfig(disk, label).withDefaults(place), log));
+        Map<String, String> place = NodePlan.knowsNodeOf(state, membership.get().host())
+                        && !state.hostOf(osd).isEmpty()
+                ? Map.of("osd_crush_update_on_start", "false")
+                : Map.of();
+        return host().start(NewOsd.name(osd), owner -> {
+            if (options.hasProcessPerDisk()) {
+                OsdProcess.run(owner, config.get().withDefaults(place));
+            } else {
+                OsdMain.host(owner, config.get().withDefaults(place), log);
+            }
+        });
     }
 
     /** Starts the gateway. If all endpoints have TLS, the console gets one on loopback, which needs no host name. */
-    Supervisor startGateway(ClusterAdmin admin, Consumer<String> waiting, Consumer<RgwMain.@Nullable Started> started) {
+    Supervisor startGateway(
+            ClusterAdmin admin,
+            String endpoints,
+            Consumer<String> waiting,
+            Consumer<RgwMain.@Nullable Started> started) {
         EntityName name = EntityName.client("rgw." + membership.get().host());
         new ServerConf(options.conf()).logOtherGateways(name);
-        boolean hasPlain = options.endpoints().stream().anyMatch(endpoint -> endpoint.certificates() == null);
-        String frontends = options.frontends() + (hasPlain ? "" : " endpoint=127.0.0.1:0");
         return host().startClient(name, RgwMain.USER_ERRORS, owner -> {
             started.accept(null); // An earlier run may have failed.
             waiting.accept("");
-            Config config =
-                    withoutDisk(name, admin.key(name, EntityAuth.RGW_CAPS)).with(Map.of("rgw_frontends", frontends));
+            boolean hasPlain =
+                    FrontendEndpoint.parse(endpoints).stream().anyMatch(endpoint -> endpoint.certificates() == null);
+            Config config = withoutDisk(name, admin.key(name, EntityAuth.RGW_CAPS))
+                    .with(Map.of("rgw_frontends", endpoints + (hasPlain ? "" : " endpoint=127.0.0.1:0")));
             // Any of the peers may be the first to start its gateway, and all have the same keys.
-            boolean hasRoot = membership.get().isFounder() || peers != null && options.rootKey() != null;
+            boolean hasRoot =
+                    membership.get().isFounder() || discovery.peers().isPresent() && options.rootKey() != null;
             RgwMain.host(owner, config, hasRoot, options.rootKey(), log, waiting, started);
         });
     }
 
+    EntityName mdsName() {
+        String host = membership.get().host();
+        return new EntityName(EntityType.MDS, hasHome ? KnownDisk.mdsNameAtHome(host) : KnownDisk.mdsName(host));
+    }
+
     Supervisor startMds(ClusterAdmin admin) {
-        EntityName name = new EntityName(
-                EntityType.MDS, KnownDisk.mdsName(membership.get().host()));
+        EntityName name = mdsName();
         return host().start(
                         name,
-                        owner -> MdsMain.host(owner, withoutDisk(name, admin.key(name, EntityAuth.MDS_CAPS)), log));
+                        owner -> MdsMain.host(
+                                owner,
+                                withoutDisk(
+                                        name,
+                                        admin.key(name, hasHome ? EntityAuth.SEPARATE_MDS_CAPS : EntityAuth.MDS_CAPS)),
+                                log));
     }
 
     private Config withoutDisk(EntityName name, String key) {
-        return config(name, Map.of("key", key)).withDefaults(Map.of("crash_dir", CRASHES.toString()));
+        return config(name, Map.of("key", key))
+                .withDefaults(hasHome ? Map.of() : Map.of("crash_dir", CRASHES.toString()));
     }
 }

@@ -13,13 +13,16 @@ import java.io.UncheckedIOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** This machine's address and ports. */
@@ -136,7 +139,19 @@ public final class HostNetwork {
         return EntityAddr.msgr2(new InetSocketAddress(address, 0), 0).host();
     }
 
-    static boolean isOwn(String address) {
+    /** Returns the addresses of this machine's interfaces. */
+    static Stream<String> ownAddresses() {
+        try {
+            return NetworkInterface.networkInterfaces()
+                    .flatMap(NetworkInterface::inetAddresses)
+                    .filter(address -> !address.isLinkLocalAddress())
+                    .map(HostNetwork::canonical);
+        } catch (SocketException e) {
+            return Stream.empty(); // The network may be down for a moment.
+        }
+    }
+
+    public static boolean isOwn(String address) {
         InetAddress parsed = IpNetwork.literal(address.replaceFirst("^\\[(.*:.*)]$", "$1"));
         return parsed != null && !parsed.isAnyLocalAddress() && LocalAddresses.contains(parsed);
     }

@@ -30,7 +30,9 @@ public final class HostSecrets {
      */
     public HostSecrets(@Nullable String option, CephConf conf) {
         for (String section : conf.sectionNames()) {
-            if (!section.equals("global") && conf.raw(section, "wrapping_key") != null) {
+            String own = conf.raw(section, "wrapping_key");
+            // Hosts with separate daemons have it under [mon].
+            if (!section.equals("global") && own != null && !own.equals(option)) {
                 throw new ConfigException("a server has one wrapping_key: move it from [" + section + "] to [global]");
             }
         }

@@ -9,9 +9,9 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.types.Uuid;
 import io.spirula.host.disk.Membership;
-import io.spirula.host.plan.ClusterState;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
+import io.spirula.mgr.plan.ClusterState;
 import io.spirula.mon.auth.JoinKeyNames;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,9 +44,14 @@ public record JoinToken(Uuid fsid, Instant expiry, CryptoKey key, String monHost
         }
     }
 
+    /** Creates a token through an administrator's session. */
+    public static JoinToken issue(Rados rados, Duration validity) {
+        return issue(new ClusterAdmin(rados), validity);
+    }
+
     static JoinToken issue(ClusterAdmin admin, Duration validity) {
         ClusterState state = admin.state();
-        admin.key(Membership.CLIENT, EntityAuth.ADMIN_CAPS); // A cluster of separate daemons has none yet.
+        admin.key(Membership.CLIENT, EntityAuth.ADMIN_CAPS); // A cluster of servers with homes may have none yet.
         Instant expiry = Instant.now().plus(validity).plusMillis(999).truncatedTo(ChronoUnit.SECONDS);
         // A client reads the maps when it connects.
         String caps = "allow service mon r, allow service osd r, allow command \"auth get-key\" with entity=\""

@@ -7,20 +7,25 @@ import io.spirula.common.env.Futures;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.host.daemon.HostMemory;
 import io.spirula.host.daemon.Supervisor;
+import io.spirula.host.disk.DiskDirectory;
 import io.spirula.host.disk.DiskSet;
 import io.spirula.host.disk.Membership;
-import io.spirula.host.peer.PeerWatcher;
-import io.spirula.host.plan.ClusterCommand;
-import io.spirula.host.plan.ClusterState;
-import io.spirula.host.plan.KnownDisk;
-import io.spirula.host.plan.NodePlan;
+import io.spirula.host.disk.OsdDirectory;
 import io.spirula.librados.RadosException;
+import io.spirula.mgr.plan.ClusterCommand;
+import io.spirula.mgr.plan.ClusterFollower;
+import io.spirula.mgr.plan.ClusterState;
+import io.spirula.mgr.plan.KnownDisk;
+import io.spirula.mgr.plan.NodePlan;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,27 +37,29 @@ final class RunningHost {
     private static final Logger LOG = LoggerFactory.getLogger(RunningHost.class);
     private static final Duration POLL = Duration.ofMillis(10);
     private static final Duration MONITOR_START = Duration.ofSeconds(5);
+    private static final Path CEPH_HOME = Path.of("/var/lib/ceph");
 
     /** The time for each of the three steps of a stop. The process ends after ten seconds in any case. */
     private static final Duration STOP_STEP = Duration.ofSeconds(3);
 
     final ClusterLink link;
     final HostDaemons daemons;
-    final List<DiskAgent> agents;
+    final HostServices services;
+    final List<DiskAgent> agents = new CopyOnWriteArrayList<>();
+    final List<AttachedOsd> attached = new CopyOnWriteArrayList<>();
     private final DaemonOwner process;
     private final DiskSet disks;
     private final String key;
-    private final @Nullable PeerWatcher peers;
-    private final List<Supervisor> withoutDisk = new ArrayList<>();
+    private final Discovery discovery;
+    private volatile CompletableFuture<Boolean> news = new CompletableFuture<>();
     private @Nullable ClusterAdmin admin;
-    private boolean hasSeenCluster;
+    private @Nullable ClusterFollower follower;
     private String absence = "";
 
     /**
      * Starts the daemons of prepared disks.
      *
      * @param addsDisks whether empty directories may become further disks
-     * @param peers null without {@code --peers}
      */
     RunningHost(
             DaemonOwner process,
@@ -60,24 +67,91 @@ final class RunningHost {
             DiskSet disks,
             Membership membership,
             boolean addsDisks,
-            @Nullable PeerWatcher peers,
+            Discovery discovery,
             DaemonLogControl log) {
-        this.peers = peers;
+        this.discovery = discovery;
         this.process = process;
         this.disks = disks;
         key = options.secrets().text().open(membership.key(), "the disks' labels");
         link = new ClusterLink(membership);
         daemons = new HostDaemons(
-                options,
-                new HostMemory(process.heapBytes(), disks.all().size()),
-                link::membership,
-                peers,
-                this::presentMonitors,
-                log);
-        agents = disks.all().stream()
-                .map(disk -> new DiskAgent(disk, link, daemons, addsDisks && disks.isNew(disk)))
-                .toList();
+                options, disks.isHome(), () -> memory(0), link::membership, discovery, this::presentMonitors, log);
+        services = new HostServices(daemons);
+        disks.all().forEach(disk -> agents.add(new DiskAgent(disk, link, daemons, addsDisks && disks.isNew(disk))));
         agents.forEach(agent -> agent.start(disks));
+    }
+
+    private HostMemory memory(int furtherDisks) {
+        return new HostMemory(
+                process.heapBytes(), (disks.isHome() ? 0 : agents.size()) + attached.size() + furtherDisks);
+    }
+
+    /** Throws a {@link ConfigException} if this process lacks the memory for a further OSD. */
+    void requireRoomForDisk() {
+        if (!daemons.options().hasProcessPerDisk()) {
+            memory(1).requireEnough();
+        }
+    }
+
+    /** Looks after a further labeled directory. Returns false if the server has it already. */
+    boolean addDisk(DiskDirectory disk) {
+        if (agents.stream().anyMatch(agent -> agent.disk().path().normalize().equals(disk.path()))) {
+            return false;
+        }
+        link.addDisk(disk);
+        DiskAgent agent = new DiskAgent(disk, link, daemons, false);
+        agents.add(agent);
+        agent.start(disks);
+        return true;
+    }
+
+    /** Returns the directory with the directories of the {@link AttachedOsd}s. */
+    Path osdRoot() {
+        return (disks.isHome() ? disks.all().getFirst().path() : CEPH_HOME).resolve("osd");
+    }
+
+    /** Looks after the attached OSDs that the records give to this server. */
+    private void attach(ClusterState state) {
+        attached.removeIf(AttachedOsd::isDone);
+        List<AttachedOsd> fresh = state.disks().stream()
+                .filter(disk -> disk.host().equals(link.membership().host()))
+                .filter(disk -> disk.path()
+                        .equals(OsdDirectory.of(osdRoot(), disk.osd()).path().toString()))
+                .filter(disk ->
+                        attached.stream().noneMatch(agent -> agent.disk().osd() == disk.osd()))
+                .map(disk -> new AttachedOsd(disk, link, daemons))
+                .toList();
+        attached.addAll(fresh); // Each one's share of the memory depends on their number.
+        fresh.forEach(AttachedOsd::start);
+    }
+
+    private Stream<Supervisor> osds() {
+        return Stream.concat(
+                agents.stream().flatMap(DiskAgent::osd), attached.stream().flatMap(AttachedOsd::osd));
+    }
+
+    Stream<Supervisor> supervisors() {
+        return Stream.of(services.supervisors(), osds(), agents.stream().flatMap(DiskAgent::monitor))
+                .flatMap(some -> some);
+    }
+
+    boolean runs(int osd) {
+        return osds().anyMatch(daemon -> daemon.name().equals("osd." + osd) && !daemon.isWaiting());
+    }
+
+    /** Returns whether all OSDs are up, or will not be without help. */
+    boolean isSettled(ClusterLink.Snapshot cluster) {
+        return agents.stream().allMatch(agent -> agent.isSettled(cluster.state()))
+                && attached.stream().allMatch(agent -> agent.isSettled(link.assignment(cluster)));
+    }
+
+    /** Returns a sentence for each disk that cannot be used. */
+    Stream<String> warnings() {
+        return Stream.concat(
+                agents.stream().flatMap(agent -> agent.warning().stream()),
+                attached.stream()
+                        .filter(agent -> !agent.problem().isEmpty())
+                        .map(agent -> agent.disk().path() + " cannot be used: " + agent.problem()));
     }
 
     /** Returns the addresses of this server's monitors, as entries of {@code mon_host}. */
@@ -88,14 +162,10 @@ final class RunningHost {
                 .toList();
     }
 
-    /** Returns where the monitors are now according to their servers, or nothing without {@code --peers}. */
     private List<String> presentMonitors() {
-        return peers == null
-                ? List.of()
-                : Stream.concat(
-                                ownMonitors().stream(),
-                                peers.view().monitors(link.membership().fsid().toString()).stream())
-                        .toList();
+        return Stream.concat(ownMonitors().stream(), discovery.monitors(link.membership()).stream())
+                .distinct()
+                .toList();
     }
 
     /** Returns whether the daemons look for all monitors at addresses that these have left. */
@@ -113,21 +183,16 @@ final class RunningHost {
         return absence;
     }
 
-    /** Adds a daemon that has no disk, and stops before all others. */
-    void add(Supervisor daemon) {
-        withoutDisk.add(daemon);
-    }
-
-    /** Stops the daemons that have no disk. */
-    void stopThoseWithoutDisk() throws InterruptedException {
-        if (Supervisor.stop(withoutDisk, STOP_STEP)) {
-            withoutDisk.clear();
-        }
-    }
-
-    /** Waits, and returns false if the process is to end. */
+    /** Waits until there is news or the time is over, and returns false if the process is to end. */
     boolean pause(Duration time) throws InterruptedException {
-        return process.pause(time);
+        boolean goesOn = process.await(news.completeOnTimeout(true, time.toMillis(), TimeUnit.MILLISECONDS));
+        news = new CompletableFuture<>();
+        return goesOn;
+    }
+
+    /** Ends the present or the next {@link #pause}. */
+    void wake() {
+        news.complete(true);
     }
 
     /**
@@ -141,29 +206,29 @@ final class RunningHost {
                 return Optional.empty();
             }
             admin = session;
-            if (!hasSeenCluster) {
+            if (follower == null) {
                 markFormerOsdsDown(session);
-                hasSeenCluster = true;
+                follower = new ClusterFollower(session.rados().async(), this::wake);
             }
-            Optional<ClusterLink.Snapshot> snapshot = await(
-                            ClusterState.read(session.rados().async()))
+            Optional<ClusterLink.Snapshot> snapshot = await(follower.refresh())
+                    .flatMap(state -> state)
                     .map(state -> new ClusterLink.Snapshot(session, state));
             link.publish(snapshot.orElse(null));
+            snapshot.ifPresent(cluster -> attach(cluster.state()));
             return snapshot;
         } catch (RadosException e) {
             link.publish(null);
-            boolean lacksDisk =
-                    agents.stream().anyMatch(agent -> agent.warning().isPresent());
             Membership machine = link.membership();
             absence = "waiting for more than half of the monitors ("
-                    + Optional.ofNullable(peers)
-                            .flatMap(watcher -> watcher.view()
-                                    .absent(
-                                            machine.monitorHosts(),
-                                            machine.fsid().toString()))
+                    + discovery
+                            .peers()
+                            .flatMap(view -> view.absent(
+                                    machine.monitorHosts(), machine.fsid().toString()))
                             .map(servers -> "these servers must return: " + servers)
                             .orElse(String.valueOf(e.getMessage()))
                     + ")";
+            boolean lacksDisk =
+                    agents.stream().anyMatch(agent -> agent.warning().isPresent());
             LOG.warn(
                     "{}{}",
                     absence,
@@ -175,7 +240,7 @@ final class RunningHost {
     private Optional<ClusterAdmin> connect() throws InterruptedException {
         // A client that finds no monitor would wait for seconds before its next attempt.
         long polls = MONITOR_START.dividedBy(POLL);
-        while (polls > 0 && agents.stream().anyMatch(DiskAgent::isStartingMonitor) && pause(POLL)) {
+        while (polls > 0 && agents.stream().anyMatch(DiskAgent::isStartingMonitor) && process.pause(POLL)) {
             polls--;
         }
         List<String> present = presentMonitors();
@@ -184,7 +249,9 @@ final class RunningHost {
                 ? Stream.of(link.membership().monHost().split(","))
                 : Stream.empty();
         String monHost = Stream.concat(present.stream(), known).distinct().collect(Collectors.joining(","));
-        return await(ClusterAdmin.client(Membership.CLIENT, key, monHost).connectAsync())
+        return await(ClusterAdmin.client(
+                                ServerStartup.clientOf(disks, link.membership().host()), key, monHost)
+                        .connectAsync())
                 .map(ClusterAdmin::new);
     }
 
@@ -195,8 +262,8 @@ final class RunningHost {
     /** Spares the PGs the wait for the OSDs of a process that was killed. This one has started none yet. */
     private void markFormerOsdsDown(ClusterAdmin session) {
         ClusterState state = session.state();
-        boolean hasPeers =
-                peers != null || NodePlan.knowsNodeOf(state, link.membership().host());
+        boolean hasPeers = discovery.peers().isPresent()
+                || NodePlan.knowsNodeOf(state, link.membership().host());
         List<String> former = new ArrayList<>();
         for (KnownDisk disk : state.disks()) {
             if (disk.host().equals(link.membership().host()) && state.map().isUp(disk.osd())) {
@@ -209,8 +276,9 @@ final class RunningHost {
                             + address.host() + ": put them into that machine, or stop its server");
                 }
                 // This process has locked the disk. What answers may be a manager that has taken the port.
-                boolean isLocked = disks.labels().values().stream()
-                        .anyMatch(label -> label.uuid().equals(disk.uuid()));
+                boolean isLocked = disk.isAttached()
+                        || disks.labels().values().stream()
+                                .anyMatch(label -> label.uuid().equals(disk.uuid()));
                 if (isHere && !answers || isLocked && (isHere || hasPeers)) {
                     former.add(Integer.toString(disk.osd()));
                 }
@@ -223,10 +291,10 @@ final class RunningHost {
 
     /** Stops all daemons, each before those that it needs. */
     void stop() throws InterruptedException {
-        agents.forEach(DiskAgent::stop);
-        link.publish(null);
-        Supervisor.stop(withoutDisk, STOP_STEP);
-        Supervisor.stop(agents.stream().flatMap(DiskAgent::osd).toList(), STOP_STEP);
+        link.stop();
+        agents.forEach(DiskAgent::forgetKeyring);
+        Supervisor.stop(services.supervisors().toList(), STOP_STEP);
+        Supervisor.stop(osds().toList(), STOP_STEP);
         if (admin != null) {
             admin.close();
         }
@@ -235,9 +303,8 @@ final class RunningHost {
 
     /** Releases the disks and the ports for a new start within this process. */
     void release() throws InterruptedException {
-        Stream<Supervisor> onDisks = agents.stream().flatMap(agent -> Stream.concat(agent.osd(), agent.monitor()));
-        Supervisor.stop(Stream.concat(withoutDisk.stream(), onDisks).toList(), Duration.ofMinutes(2));
-        disks.onEach(disks.all(), disk -> {
+        Supervisor.stop(supervisors().toList(), Duration.ofMinutes(2));
+        disks.onEach(agents.stream().map(DiskAgent::disk).toList(), disk -> {
             disk.unlock();
             return true;
         });

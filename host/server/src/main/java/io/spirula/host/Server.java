@@ -2,25 +2,23 @@ package io.spirula.host;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.admin.DaemonLogControl;
-import io.spirula.common.config.ConfigException;
 import io.spirula.common.daemon.DaemonOwner;
+import io.spirula.common.deployment.DeploymentMetadata;
 import io.spirula.common.env.Futures;
 import io.spirula.host.daemon.HostMemory;
-import io.spirula.host.daemon.Supervisor;
 import io.spirula.host.disk.DiskSet;
 import io.spirula.host.disk.Membership;
-import io.spirula.host.peer.PeerWatcher;
-import io.spirula.host.plan.CatchUp;
-import io.spirula.host.plan.ClusterCommand;
-import io.spirula.host.plan.ClusterState;
-import io.spirula.host.plan.KnownDisk;
-import io.spirula.host.plan.Layout;
-import io.spirula.host.plan.MonitorPlan;
-import io.spirula.host.plan.NodePlan;
-import io.spirula.host.plan.PoolPlan;
-import io.spirula.host.plan.SupersededDisk;
+import io.spirula.host.peer.PeerView;
 import io.spirula.librados.RadosException;
-import io.spirula.rgw.daemon.RgwMain;
+import io.spirula.mgr.plan.Assignment;
+import io.spirula.mgr.plan.CatchUp;
+import io.spirula.mgr.plan.ClusterCommand;
+import io.spirula.mgr.plan.ClusterState;
+import io.spirula.mgr.plan.HostReport;
+import io.spirula.mgr.plan.KnownDisk;
+import io.spirula.mgr.plan.Layout;
+import io.spirula.mgr.plan.NodePlan;
+import io.spirula.mgr.plan.PoolPlan;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -29,12 +27,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The program {@code spirula server}: runs a machine's daemons, and keeps its cluster as the plans want it. */
+/** The program {@code spirula server}: runs a machine's daemons as the cluster's records want them. */
 public final class Server {
     private static final Logger LOG = LoggerFactory.getLogger(Server.class);
     private static final Duration STARTING_PERIOD = Duration.ofMillis(100);
@@ -46,22 +42,23 @@ public final class Server {
 
     private final ServerOptions options;
     private final RunningHost host;
-    private final @Nullable PeerWatcher peers;
+    private final Discovery discovery;
     private final ServerProbes probes;
     private final CatchUp catchUp;
     private final ServerReport report;
     private final ConsoleSetup console;
+    private final ManagerContact manager;
     private final long beganNanos = System.nanoTime();
     private final Map<String, String> failures = new HashMap<>();
-    private volatile RgwMain.@Nullable Started listening;
-
-    /** Why this run of the gateway has had to wait for older gateways, or an empty text. */
-    private volatile String gatewayWait = "";
-
-    private @Nullable Supervisor gateway;
     private boolean hasForgottenGateway;
-    private boolean hasMds;
     private boolean hasStarted;
+
+    /** The reasons for which the daemons stop. */
+    private enum End {
+        STOP,
+        MOVE,
+        UPGRADE
+    }
 
     private interface Step {
         void run() throws IOException;
@@ -71,133 +68,150 @@ public final class Server {
         this.options = options;
         this.host = host;
         this.probes = probes;
-        peers = host.daemons.peers();
+        discovery = host.daemons.discovery();
         catchUp = new CatchUp(host.link.membership().host());
         report = new ServerReport(options, out);
         console = new ConsoleSetup(options);
+        manager = new ManagerContact(host);
     }
 
     /**
-     * Serves until the process is told to stop.
+     * Serves until the process is told to stop. Returns true if it has to start again, with the installed package.
      *
      * @throws ConfigException if the server cannot start
      */
-    public static void run(DaemonOwner process, ServerOptions options, DaemonLogControl log, PrintStream out)
+    public static boolean run(DaemonOwner process, ServerOptions options, DaemonLogControl log, PrintStream out)
             throws IOException, InterruptedException {
-        new ServerConf(options.conf()).requireNothingOverridden(options.mainEndpoint());
-        new HostMemory(process.heapBytes(), options.directories().size()).requireEnough();
-        try (PeerWatcher peers = options.peers() == null ? null : new PeerWatcher(options.peers());
-                ServerProbes probes = new ServerProbes(options.probePort(), peers)) {
+        new HostMemory(
+                        process.heapBytes(),
+                        options.hasProcessPerDisk() ? 0 : options.directories().size())
+                .requireEnough();
+        try (Discovery discovery = Discovery.of(options);
+                ServerProbes probes = new ServerProbes(options.probePort(), discovery)) {
             for (boolean isFirstRun = true; ; isFirstRun = false) {
-                DiskSet disks = DiskSet.examine(options.directories());
-                Optional<Membership> membership = peers == null
-                        ? Optional.of(new ServerStartup(options, disks, out).prepare(isFirstRun && options.mayCreate()))
-                        : new PeerStartup(options, disks, peers, probes, out)
-                                .prepare(isFirstRun, () -> process.pause(PEER_PERIOD));
-                if (membership.isEmpty()) {
-                    return;
+                DiskSet disks = options.isHome()
+                        ? DiskSet.examineHome(options.directories().getFirst(), ServerStartup.hostName())
+                        : DiskSet.examine(options.directories()).withAddedDisks();
+                if (!disks.isHome()) {
+                    new ServerConf(options.conf()).requireNothingOverridden(options.mainEndpoint());
                 }
-                RunningHost host = new RunningHost(process, options, disks, membership.get(), isFirstRun, peers, log);
+                Optional<Membership> membership = discovery.prepare(
+                        new ServerStartup(options, disks, out), isFirstRun, probes, () -> process.pause(PEER_PERIOD));
+                if (membership.isEmpty()) {
+                    return false;
+                }
+                RunningHost host =
+                        new RunningHost(process, options, disks, membership.get(), isFirstRun, discovery, log);
                 probes.setHost(host);
                 Server server = new Server(options, host, probes, out);
+                End end;
                 try {
-                    if (!server.serve()) {
-                        return;
-                    }
+                    end = server.serve();
                 } finally {
                     probes.readiness.notServing("the daemons are stopping");
                     server.console.stop();
                     host.stop();
                 }
+                if (end == End.STOP) {
+                    return false;
+                }
                 host.release();
+                if (end == End.UPGRADE) {
+                    return !process.isStopRequested();
+                }
             }
         }
     }
 
-    /** Returns true if the daemons have to start again, and false if the process is to end. */
-    private boolean serve() throws InterruptedException {
+    private End serve() throws InterruptedException {
         do {
             Membership machine = host.link.membership();
             probes.beginRound();
-            if (peers == null
-                    ? options.address() == null && HostNetwork.hasMoved(machine)
-                    : HostNetwork.hasMoved(machine, options.address(), peers.ownAddresses())) {
-                LOG.warn(
-                        "restarting the daemons, because this machine has another address than {} now",
-                        machine.monitorAddress());
-                return true;
-            }
-            if (host.hasLostMonitors()) {
-                LOG.warn("restarting the daemons, because all monitors have other addresses now");
-                return true;
+            if (discovery.hasMoved(machine, announced()) || host.hasLostMonitors()) {
+                LOG.warn("restarting the daemons, because this machine or the monitors have other addresses now");
+                return End.MOVE;
             }
             ClusterLink.Snapshot cluster = host.refresh().orElse(null);
             if (cluster == null) {
                 probes.readiness.withoutQuorum(host.absence());
                 console.stop(); // Another process may get the last manager's address, and with it the passwords.
-            } else if (cluster.state().isInMaintenance(machine.host())) {
-                rest(machine);
-            } else {
-                act(cluster);
+                continue;
             }
+            Assignment assignment = host.link.assignment(cluster);
+            HostReport.Release release = InstalledRelease.read();
+            if (assignment.restartsInto(release)) {
+                LOG.warn("restarting with the release {}", release.installed());
+                return End.UPGRADE;
+            }
+            if (assignment.rests()) {
+                rest(cluster, assignment);
+            } else {
+                act(cluster, assignment);
+            }
+            manager.exchange(cluster, release);
         } while (host.pause(hasStarted || isLate() ? PERIOD : STARTING_PERIOD));
-        return false;
+        return End.STOP;
     }
 
-    /** Keeps the gateway and the metadata server stopped during a maintenance. Each disk stops its own daemons. */
-    private void rest(Membership machine) throws InterruptedException {
-        report.maintenance(machine.host());
-        probes.readiness.notServing("the server is in maintenance");
-        host.stopThoseWithoutDisk();
+    /** Returns the addresses that an operator has given: through the manager, or without a quorum on a disk. */
+    private Map<String, String> announced() {
+        ClusterLink.Snapshot cluster = host.link.latest();
+        if (cluster == null) {
+            return host.link.announced();
+        }
+        String wanted = host.link.assignment(cluster).record().wantedAddress();
+        return wanted.isEmpty() ? Map.of() : Map.of(host.link.membership().host(), wanted);
+    }
+
+    /** Keeps the gateway and the metadata server stopped. Each disk stops its own daemons. */
+    private void rest(ClusterLink.Snapshot cluster, Assignment assignment) throws InterruptedException {
+        report.resting(assignment);
+        probes.readiness.notServing(
+                assignment.isGone() ? "the server has been removed" : "the server is in maintenance");
+        host.services.follow(assignment, cluster.admin());
         console.stop();
-        gateway = null;
-        listening = null;
-        hasMds = false;
     }
 
     private boolean isLate() {
         return System.nanoTime() - beganNanos > START.toNanos();
     }
 
-    private void act(ClusterLink.Snapshot cluster) {
+    private void act(ClusterLink.Snapshot cluster, Assignment assignment) throws InterruptedException {
         ClusterState state = cluster.state();
         Membership machine = host.link.membership();
-        boolean isManaged = PoolPlan.layout(state).isPresent();
+        boolean hasLayout = PoolPlan.layout(state).isPresent();
         if (!hasStarted) {
-            if (!isLate() && !host.agents.stream().allMatch(agent -> agent.isSettled(state))) {
+            if (!isLate() && !host.isSettled(cluster)) {
                 return;
             }
-            if (!isManaged && (machine.isFounder() || peers != null)) {
+            if (!hasLayout && (machine.isFounder() || discovery.peers().isPresent())) {
                 createPools(cluster, machine);
                 return;
             }
             ServerStartup.requireLayout(options, state);
+            host.services.requireUsableOptions();
         }
-        startServices(cluster);
-        hasStarted |= listening != null || !gatewayWait.isEmpty() || !options.hasGateway() || isLate();
-        if (peers != null) {
-            attempt("look after this server's disks", () -> placeDisks(cluster, machine));
-        }
-        if (probes.isOpen() && hasStarted) {
-            attempt("tell whether this server is ready", () -> updateReadiness(cluster, machine));
-        }
+        host.services.follow(assignment, cluster.admin());
+        hasStarted |= !host.services.lacksGateway() || isLate();
+        Optional.ofNullable(discovery.metadata().get(DeploymentMetadata.NODE))
+                .flatMap(node -> NodePlan.register(state, machine.host(), node))
+                .ifPresent(command ->
+                        attempt("tell this server's node", () -> cluster.admin().change(command)));
         if (!hasStarted) {
             return;
         }
-        attempt(
-                "describe the cluster",
-                () -> report.update(cluster, host.link, host.agents, listening, strangers(machine)));
-        if (isManaged) {
-            attempt("set the console up", () -> console.update(cluster, machine, listening));
+        if (probes.isOpen()) {
+            attempt("tell whether this server is ready", () -> updateReadiness(cluster, machine));
+        }
+        attempt("describe the cluster", () -> report.update(cluster, host, strangers(machine)));
+        if (hasLayout && !host.daemons.hasHome()) {
+            attempt("set the console up", () -> console.update(cluster, machine, host.services));
             attempt("forward the console", () -> console.forward(cluster.admin(), machine));
         }
-        if (!options.hasGateway() && !hasForgottenGateway) {
+        if (host.services.wantsGateway(assignment) && assignment.offersServices()) {
+            hasForgottenGateway = false;
+        } else if (!hasForgottenGateway) {
             attempt("remove this host's gateway", () -> forgetGateway(cluster.admin(), machine.host()));
-        }
-        if (state.isCoordinator(machine.host())) {
-            attempt("remove a monitor", () -> MonitorPlan.of(state).removal().ifPresent(cluster.admin()::change));
-            attempt("add redundancy to the pools", () -> PoolPlan.next(state).forEach(cluster.admin()::change));
-            attempt("spread the data over the nodes", () -> NodePlan.next(state).forEach(cluster.admin()::change));
         }
     }
 
@@ -209,11 +223,11 @@ public final class Server {
         }
         Layout layout = Objects.requireNonNullElse(options.layout(), Layout.parse(machine.layout()));
         List<KnownDisk> running = cluster.state().runningDisks();
-        List<String> absent = Stream.ofNullable(peers)
-                .flatMap(watcher -> watcher.view().hosts())
+        List<String> absent = discovery.peers().stream()
+                .flatMap(PeerView::hosts)
                 .filter(name -> running.stream().noneMatch(disk -> disk.host().equals(name)))
                 .toList();
-        int disks = peers == null ? host.agents.size() : running.size();
+        int disks = discovery.peers().isPresent() ? running.size() : host.agents.size();
         if (!absent.isEmpty()) {
             waitBecause("the pools are created when these servers have joined: " + String.join(", ", absent));
         } else if (layout.isErasure() && disks < layout.size()) {
@@ -228,41 +242,21 @@ public final class Server {
         report.waiting(reason);
     }
 
-    /** Tells the cluster where this server's disks are, and retires those in whose place it has got new ones. */
-    private void placeDisks(ClusterLink.Snapshot cluster, Membership machine) {
-        ClusterState state = cluster.state();
-        ClusterAdmin admin = cluster.admin();
-        host.daemons
-                .node()
-                .flatMap(node -> NodePlan.register(state, machine.host(), node))
-                .ifPresent(admin::change);
-        List<KnownDisk> missing = host.link.missing(state);
-        SupersededDisk.returned(state, machine.host()).forEach(admin::change);
-        SupersededDisk.next(state, missing).forEach(admin::change);
-        for (KnownDisk old : missing) {
-            if (SupersededDisk.isSuperseded(state, old)
-                    && !admin.ask(ClusterCommand.forOsd("osd safe-to-destroy", old.osd()))
-                            .path("safe_to_destroy")
-                            .isEmpty()) {
-                SupersededDisk.purge(old).forEach(admin::change);
-            }
-        }
-    }
-
     private Optional<String> strangers(Membership machine) {
-        return Optional.ofNullable(peers)
-                .flatMap(watcher -> watcher.view().strangers(machine.fsid().toString()));
+        return discovery.peers().flatMap(view -> view.strangers(machine.fsid().toString()));
     }
 
     private void updateReadiness(ClusterLink.Snapshot cluster, Membership machine) {
         // A rolling update reaches the servers with the older gateways only if this one counts as ready.
-        String wait = listening == null ? gatewayWait : "";
-        probes.readiness.gatewayWaits(wait);
-        if (gateway != null && ((listening == null && wait.isEmpty()) || gateway.isWaiting())) {
+        probes.readiness.gatewayWaits(host.services.gatewayWait());
+        if (host.services.lacksGateway()) {
             probes.readiness.notServing("the gateway does not listen");
             return;
         }
-        if (peers != null && peers.view().isOutnumbered(machine.fsid().toString())) {
+        if (discovery
+                .peers()
+                .filter(view -> view.isOutnumbered(machine.fsid().toString()))
+                .isPresent()) {
             probes.readiness.notServing(
                     "the peers are not one cluster: " + strangers(machine).orElse(""));
             return;
@@ -270,16 +264,17 @@ public final class Server {
         probes.readiness.serving();
         List<String> running =
                 cluster.state().runningDisks().stream().map(KnownDisk::host).toList();
-        boolean isLastResort = peers == null
-                ? running.stream().allMatch(machine.host()::equals)
-                : peers.view().isLastResort(running);
+        boolean isLastResort = discovery
+                .peers()
+                .map(view -> view.isLastResort(running))
+                .orElseGet(() -> running.stream().allMatch(machine.host()::equals));
         lack(cluster)
                 .ifPresentOrElse(reason -> probes.readiness.behind(reason, isLastResort), probes.readiness::caughtUp);
     }
 
     /** Returns what this server's daemons have yet to catch up with. */
     private Optional<String> lack(ClusterLink.Snapshot cluster) {
-        if (!host.agents.stream().allMatch(agent -> agent.isSettled(cluster.state()))) {
+        if (!host.isSettled(cluster)) {
             return Optional.of("an OSD is starting");
         }
         try {
@@ -289,7 +284,7 @@ public final class Server {
         }
     }
 
-    /** Tells the manager that the gateway which an earlier run of this server had is no longer expected. */
+    /** Tells the manager that the gateway which this server's process has had is no longer expected. */
     private void forgetGateway(ClusterAdmin admin, String hostName) {
         for (JsonNode known : admin.ask(ClusterCommand.of("rgw gateway ls"))) {
             if (known.path("key").asText().equals("client.rgw." + hostName)
@@ -299,21 +294,6 @@ public final class Server {
             }
         }
         hasForgottenGateway = true;
-    }
-
-    private void startServices(ClusterLink.Snapshot cluster) {
-        if (gateway == null && options.hasGateway()) {
-            gateway = host.daemons.startGateway(
-                    cluster.admin(), reason -> gatewayWait = reason, started -> listening = started);
-            host.add(gateway);
-        }
-        if (!hasStarted && gateway != null && gateway.lastFailure() instanceof ConfigException mistake) {
-            throw mistake;
-        }
-        if (!hasMds && cluster.state().hasFileSystem()) {
-            hasMds = true;
-            host.add(host.daemons.startMds(cluster.admin()));
-        }
     }
 
     /** Runs a step that the next round repeats if it fails. Its failure must not stop the daemons. */

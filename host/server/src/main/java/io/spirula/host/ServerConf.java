@@ -150,6 +150,10 @@ public record ServerConf(CephConf file) {
         CHOSEN_BY_SERVER.forEach(option -> requireValue(option, "", "a server chooses it for each daemon: remove it"));
     }
 
+    boolean namesCluster() {
+        return lines("fsid").findAny().isPresent();
+    }
+
     /** Refuses an {@code fsid} other than that of the server's cluster. */
     void requireCluster(Uuid fsid) {
         requireValue(

@@ -5,7 +5,7 @@ import io.spirula.common.config.Config;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityName;
 import io.spirula.host.peer.PeerOptions;
-import io.spirula.host.plan.Layout;
+import io.spirula.mgr.plan.Layout;
 import io.spirula.rgw.daemon.FrontendEndpoint;
 import io.spirula.rgw.daemon.RootKey;
 import io.spirula.rgw.daemon.StartupProvisioning;
@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The command line of {@code spirula server}.
  *
+ * @param isHome whether the only directory is to become a home
+ * @param helper the socket of the helper that runs as root; null if there is none
+ * @param hasProcessPerDisk whether each OSD runs in a process of its own
  * @param frontends the endpoints of S3, as a value of {@code rgw_frontends}
  * @param monitorPort the first port for monitors; null to keep it, or to derive it from the port of S3
  * @param address the address for RADOS; null to keep or choose one
@@ -32,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record ServerOptions(
         List<Path> directories,
+        boolean isHome,
+        @Nullable Path helper,
+        boolean hasProcessPerDisk,
         String frontends,
         @Nullable Integer consolePort,
         @Nullable Integer monitorPort,
@@ -46,11 +52,15 @@ public record ServerOptions(
         CephConf conf,
         HostSecrets secrets) {
     public static final int DEFAULT_PORT = 7480;
+    private static final int CEPH_MONITOR_PORT = 3300;
 
     /** Returns the options with which only the monitors and OSDs of existing disks run. */
     static ServerOptions storageOnly(List<Path> directories, @Nullable String address, HostSecrets secrets) {
         return new ServerOptions(
                 directories,
+                false,
+                null,
+                false,
                 "endpoint=127.0.0.1:" + DEFAULT_PORT,
                 0,
                 null,
@@ -72,7 +82,10 @@ public record ServerOptions(
 
     /** Returns the endpoint whose address and certificate the console shares: the first with TLS, or the first. */
     FrontendEndpoint mainEndpoint() {
-        List<FrontendEndpoint> all = endpoints();
+        return mainOf(endpoints());
+    }
+
+    static FrontendEndpoint mainOf(List<FrontendEndpoint> all) {
         return all.stream()
                 .filter(endpoint -> endpoint.certificates() != null)
                 .findFirst()
@@ -95,7 +108,7 @@ public record ServerOptions(
     }
 
     int portOfNewMonitors() {
-        return monitorPort != null ? monitorPort : lastPortOfS3() + 2;
+        return monitorPort != null ? monitorPort : isHome ? CEPH_MONITOR_PORT : lastPortOfS3() + 2;
     }
 
     private int lastPortOfS3() {

@@ -5,22 +5,23 @@ import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.admin.http.HttpServerResponse;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.env.ClockGuard;
-import io.spirula.host.peer.PeerProtocol;
 import io.spirula.host.peer.PeerStatus;
-import io.spirula.host.peer.PeerWatcher;
+import io.spirula.librados.CommandResult;
 import io.spirula.librados.RadosException;
+import io.spirula.mgr.plan.ClusterCommand;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The probe port, on which a server answers {@code /livez}, {@code /readyz} and its peers. It is open from the start of
- * the process, and a probe never waits for the cluster.
+ * The probe port, on which a server answers {@code /livez}, {@code /readyz}, {@code /ok-to-stop} and its peers. It is
+ * open from the start of the process, and the first two never wait for the cluster.
  */
 final class ServerProbes implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServerProbes.class);
@@ -31,8 +32,9 @@ final class ServerProbes implements AutoCloseable {
     private static final Duration TOKEN_VALIDITY = Duration.ofMinutes(20);
 
     final Readiness readiness = new Readiness(System::nanoTime);
-    private final @Nullable PeerWatcher peers;
+    private final Discovery discovery;
     private final @Nullable BlockingHttpPort port;
+    private final Semaphore gate = new Semaphore(1);
     private volatile long roundNanos = System.nanoTime();
     private volatile boolean isEmpty;
     private volatile @Nullable RunningHost host;
@@ -43,8 +45,8 @@ final class ServerProbes implements AutoCloseable {
      *
      * @throws ConfigException if it is taken
      */
-    ServerProbes(@Nullable Integer number, @Nullable PeerWatcher peers) {
-        this.peers = peers;
+    ServerProbes(@Nullable Integer number, Discovery discovery) {
+        this.discovery = discovery;
         try {
             port = number == null ? null : BlockingHttpPort.listen(new InetSocketAddress(number), null, this::answer);
         } catch (IOException e) {
@@ -83,17 +85,36 @@ final class ServerProbes implements AutoCloseable {
             Readiness.Verdict verdict = readiness.verdict();
             return text(verdict.isReady() ? 200 : 503, verdict.text());
         }
-        if (peers != null
-                && request.method().equals("POST")
-                && request.rawPath().equals(PeerProtocol.PATH)) {
-            return peers.protocol()
-                    .answer(
-                            peers.options().host(),
-                            request.body(),
-                            () -> status(peers.view().first()),
-                            this::token);
+        if (isRead && request.rawPath().equals("/ok-to-stop")) {
+            return askGate();
         }
-        return text(404, "this port has /livez and /readyz");
+        return discovery
+                .answer(request, this::status, this::token)
+                .orElseGet(() -> text(404, "this port has /livez, /readyz and /ok-to-stop"));
+    }
+
+    /** Asks the manager whether clients can do without this server. Anybody may call, so one request runs at a time. */
+    private HttpServerResponse askGate() {
+        RunningHost running = host;
+        ClusterLink.Snapshot cluster = running == null ? null : running.link.latest();
+        if (running == null || cluster == null) {
+            return text(503, "the monitors do not answer");
+        }
+        if (!gate.tryAcquire()) {
+            return text(503, "another request is asking the manager: try again");
+        }
+        try {
+            CommandResult answer = ClusterCommand.of(
+                            "orch host ok-to-stop",
+                            "hostname",
+                            running.link.membership().host())
+                    .send(cluster.admin().rados());
+            return answer.code() == 0 ? text(200, answer.output().utf8().strip()) : text(503, answer.status());
+        } catch (RadosException e) {
+            return text(503, "the manager does not answer");
+        } finally {
+            gate.release();
+        }
     }
 
     private static HttpServerResponse text(int status, String line) {

@@ -1,6 +1,7 @@
 package io.spirula.host;
 
 import io.spirula.common.daemon.SecretOutput;
+import io.spirula.common.deployment.S3Pools;
 import io.spirula.common.format.NumberFormats;
 import io.spirula.common.format.ShellWords;
 import io.spirula.common.kms.WrappingKey;
@@ -8,17 +9,17 @@ import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.host.disk.Membership;
-import io.spirula.host.plan.ClusterCommand;
-import io.spirula.host.plan.ClusterState;
-import io.spirula.host.plan.FaultTolerance;
-import io.spirula.host.plan.KnownDisk;
-import io.spirula.host.plan.Layout;
-import io.spirula.host.plan.LayoutPlan;
-import io.spirula.host.plan.PoolPlan;
+import io.spirula.mgr.plan.Assignment;
+import io.spirula.mgr.plan.ClusterCommand;
+import io.spirula.mgr.plan.ClusterState;
+import io.spirula.mgr.plan.FaultTolerance;
+import io.spirula.mgr.plan.KnownDisk;
+import io.spirula.mgr.plan.Layout;
+import io.spirula.mgr.plan.LayoutPlan;
+import io.spirula.mgr.plan.PoolPlan;
 import io.spirula.rgw.daemon.RgwMain;
 import io.spirula.rgw.daemon.RootKey;
 import io.spirula.rgw.storage.User;
-import io.spirula.rgw.store.rados.GatewayPools;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,10 +28,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Prints how to reach the server and which failures it survives: at the start, and each line again when it changes. */
 final class ServerReport {
+    /** The number of times that the manager is asked for a recovery after a change. The PGs report with a delay. */
+    private static final int LOOKS = 5;
+
     private final ServerOptions options;
     private final PrintStream out;
     private List<String> printed = List.of();
@@ -40,17 +43,17 @@ final class ServerReport {
 
     private List<Object> computedFor = List.of();
 
+    private int looksLeft;
+
     ServerReport(ServerOptions options, PrintStream out) {
         this.options = options;
         this.out = out;
     }
 
-    void update(
-            ClusterLink.Snapshot cluster,
-            ClusterLink link,
-            List<DiskAgent> agents,
-            RgwMain.@Nullable Started gateway,
-            Optional<String> strangers) {
+    void update(ClusterLink.Snapshot cluster, RunningHost host, Optional<String> strangers) {
+        ClusterLink link = host.link;
+        List<DiskAgent> agents = host.agents;
+        RgwMain.Started gateway = host.services.listening();
         ClusterState state = cluster.state();
         Membership machine = link.membership();
         Optional<Path> conf =
@@ -58,7 +61,7 @@ final class ServerReport {
         List<String> lines = new ArrayList<>();
         if (gateway != null) {
             lines.add("S3 endpoint  "
-                    + options.endpoints().stream()
+                    + host.services.endpoints().stream()
                             .map(endpoint -> ServerOptions.url(
                                     endpoint,
                                     machine.address(),
@@ -76,7 +79,7 @@ final class ServerReport {
             }
         }
         lines.add("console      "
-                + (PoolPlan.layout(state).isPresent()
+                + (PoolPlan.layout(state).isPresent() && !host.daemons.hasHome()
                         ? ServerOptions.url(options.mainEndpoint(), machine.address(), options.portOfConsole())
                         : "not on this machine, see 'ceph mgr services'"));
         conf.ifPresent(file -> lines.add("RADOS, RBD   export CEPH_CONF=" + ShellWords.quoted(file.toString())));
@@ -88,8 +91,13 @@ final class ServerReport {
         if (wrapping.names().size() > 1) {
             lines.add("             when all servers have this key first, take a backup, and drop the other keys");
         }
-        String caveat = isRecovering(cluster.admin()) ? " (once the running recovery has ended)" : "";
-        tolerance(state).forEach(line -> lines.add(line.contains(" any ") ? line + caveat : line));
+        if (!state.map().pools().isEmpty()) {
+            List<String> survival = tolerance(state);
+            boolean isRecovering = looksLeft > 0 && isRecovering(cluster.admin());
+            looksLeft = isRecovering ? LOOKS : Math.max(0, looksLeft - 1);
+            String caveat = isRecovering ? " (once the running recovery has ended)" : "";
+            survival.forEach(line -> lines.add(line.contains(" any ") ? line + caveat : line));
+        }
         Stream.of(
                         sharedDevices(state, machine.host()),
                         fullDisks(state),
@@ -98,7 +106,7 @@ final class ServerReport {
                         LayoutPlan.unfinished(state).stream(),
                         link.missing(state).stream()
                                 .map(disk -> "osd." + disk.osd() + " is missing; it was in " + disk.path()),
-                        agents.stream().flatMap(agent -> agent.warning().stream()))
+                        host.warnings())
                 .flatMap(warnings -> warnings)
                 .forEach(warning -> lines.add("WARNING      " + warning));
         agents.stream().flatMap(agent -> agent.unused().stream()).forEach(text -> lines.add("not in use   " + text));
@@ -109,8 +117,12 @@ final class ServerReport {
         print(List.of("waiting      " + reason));
     }
 
-    void maintenance(String host) {
-        print(List.of("maintenance  the daemons are stopped until 'spirula maintenance exit " + host + "'"));
+    void resting(Assignment assignment) {
+        print(List.of(
+                assignment.isGone()
+                        ? "removed      this host has left its cluster: stop the server"
+                        : "maintenance  the daemons are stopped until 'spirula maintenance exit " + assignment.host()
+                                + "'"));
     }
 
     private void print(List<String> lines) {
@@ -130,14 +142,15 @@ final class ServerReport {
     }
 
     private List<String> tolerance(ClusterState state) {
-        List<Object> version = List.of(state.map().epoch(), state.monitors(), state.quorum(), state.records());
+        List<Object> version = List.of(state.map().epoch(), state.monitors(), state.quorum(), state.disks());
         if (!version.equals(computedFor)) {
             computedFor = version;
+            looksLeft = LOOKS;
             FaultTolerance disks = FaultTolerance.ofDisks(state);
             tolerance = new ArrayList<>(List.of(
                     "usable       "
                             + NumberFormats.bytes(
-                                    FaultTolerance.usableBytes(state, GatewayPools.defaultDataPool(state.map())))
+                                    FaultTolerance.usableBytes(state, S3Pools.defaultDataPool(state.map())))
                             + " for S3" + redundancy(state.map()),
                     "survives     " + disks.describe("disk"),
                     "survives     "
@@ -150,7 +163,7 @@ final class ServerReport {
     }
 
     private static String redundancy(OsdMap map) {
-        PgPool pool = map.pool(map.poolId(GatewayPools.defaultDataPool(map)));
+        PgPool pool = map.pool(map.poolId(S3Pools.defaultDataPool(map)));
         if (pool == null) {
             return "";
         }

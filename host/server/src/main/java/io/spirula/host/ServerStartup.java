@@ -11,6 +11,7 @@ import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.store.MountCheck;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
+import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Uuid;
 import io.spirula.host.HostNetwork.Addresses;
 import io.spirula.host.disk.DiskContents;
@@ -20,14 +21,17 @@ import io.spirula.host.disk.DiskSet;
 import io.spirula.host.disk.Membership;
 import io.spirula.host.disk.RecoveryNotes;
 import io.spirula.host.peer.PeerView;
-import io.spirula.host.plan.ClusterState;
-import io.spirula.host.plan.KnownDisk;
-import io.spirula.host.plan.Layout;
-import io.spirula.host.plan.LayoutPlan;
-import io.spirula.host.plan.MonitorPlan;
-import io.spirula.host.plan.PoolPlan;
 import io.spirula.host.setup.NewCluster;
 import io.spirula.librados.RadosException;
+import io.spirula.mgr.plan.ClusterCommand;
+import io.spirula.mgr.plan.ClusterState;
+import io.spirula.mgr.plan.HostRecord;
+import io.spirula.mgr.plan.HostReport;
+import io.spirula.mgr.plan.KnownDisk;
+import io.spirula.mgr.plan.Layout;
+import io.spirula.mgr.plan.LayoutPlan;
+import io.spirula.mgr.plan.MonitorPlan;
+import io.spirula.mgr.plan.PoolPlan;
 import io.spirula.rgw.daemon.FrontendEndpoint;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -57,16 +61,20 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
      * Returns this machine's membership, with which all working disks are labeled or can be.
      *
      * @param mayBeEmpty whether empty disks may create or join a cluster
+     * @param announced the addresses that an operator has given, by the names of their hosts
      * @throws ConfigException if the server must not start
      */
-    Membership prepare(boolean mayBeEmpty) throws IOException, InterruptedException {
+    Membership prepare(boolean mayBeEmpty, Map<String, String> announced) throws IOException, InterruptedException {
         Optional<Membership> known = check(mayBeEmpty);
         JoinToken token = options.token();
+        String wanted = announced.get(known.map(Membership::host).orElseGet(ServerStartup::hostName));
+        String given =
+                options.address() == null && wanted != null && HostNetwork.isOwn(wanted) ? wanted : options.address();
         Membership membership = known.isPresent()
-                ? resume(known.get())
+                ? resume(known.get(), given)
                 : token != null
-                        ? joinWith(token)
-                        : create(hostName(), Addresses.of(HostNetwork.choose(options.address(), null, null)));
+                        ? joinWith(token, given)
+                        : create(hostName(), Addresses.of(HostNetwork.choose(given, null, null)));
         noteMounts();
         return membership;
     }
@@ -91,7 +99,9 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
             }
             endpoint.readCertificate();
         }
-        HostNetwork.requireFree(main.address().getAddress(), options.portOfConsole(), "--console-port");
+        if (!disks.isHome()) {
+            HostNetwork.requireFree(main.address().getAddress(), options.portOfConsole(), "--console-port");
+        }
         Optional<Membership> known = disks.membership();
         known.map(Membership::fsid).ifPresent(file()::requireCluster);
         known.ifPresent(RecoveryNotes.ofUser()::requireNotLeftBehind);
@@ -110,6 +120,15 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
 
     private void requireNewDisks(boolean mayBeEmpty) {
         requireAllDisks();
+        // The monitor of a host with separate daemons is kept, but only in the cluster that its ceph.conf names.
+        DiskDirectory first = disks.all().getFirst();
+        if (disks.isHome()
+                && disks.isEmpty(first)
+                && first.hasMonitor()
+                && (options.token() == null || !file().namesCluster())) {
+            throw new ConfigException(first.monitor()
+                    + " has a monitor: run 'spirula adopt' in its cluster, or delete it if nobody needs it");
+        }
         if (!mayBeEmpty) {
             throw new ConfigException("no directory has a cluster: are the disks mounted?");
         }
@@ -162,15 +181,16 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
         for (int slot = 0; slot < Math.min(all.size(), MonitorPlan.MOST); slot++) {
             HostNetwork.requireFree(InetAddress.ofLiteral(addresses.own()), port + slot, "--mon-port");
             monitors.add(MonInfo.of(
-                    KnownDisk.monitorName(uuids.get(slot)),
+                    disks.isHome() ? host : KnownDisk.monitorName(uuids.get(slot)),
                     EntityAddrs.of(EntityAddr.msgr2(addresses.ofMonitors(), port + slot, 0))));
         }
         NewCluster cluster = NewCluster.generate(List.of(), RANDOM, now);
         file().requireMonitors(monitors.stream().map(MonInfo::addrs).toList());
         file().requireCluster(cluster.fsid());
         MonMap map = MonMap.of(cluster.fsid(), 0, now, monitors);
-        Keyring keys = cluster.keyring().withNewKey(Membership.CLIENT, EntityAuth.ADMIN_CAPS, RANDOM, now);
-        String key = Objects.requireNonNull(keys.key(Membership.CLIENT)).toBase64();
+        EntityName client = clientOf(disks, host);
+        Keyring keys = cluster.keyring().withNewKey(client, EntityAuth.ADMIN_CAPS, RANDOM, now);
+        String key = Objects.requireNonNull(keys.key(client)).toBase64();
         var membership = new Membership(
                 map.fsid(),
                 host,
@@ -180,7 +200,8 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
                 secrets().seal(key),
                 monHost(map),
                 List.of(host),
-                layout.toString(),
+                disks.isHome() ? "" : layout.toString(),
+                List.of(),
                 List.of());
         disks.update(all, disk -> {
             int osd = all.indexOf(disk);
@@ -189,7 +210,7 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
                     new DiskLabel(
                             membership,
                             uuids.get(osd),
-                            osd,
+                            disk.isHome() ? DiskLabel.HOME : osd,
                             DiskLabel.Stage.FOUNDING,
                             osd < monitors.size() ? osd : 0));
             if (osd < monitors.size()) {
@@ -207,29 +228,33 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
     private static DiskLabel claim(DiskDirectory disk, DiskLabel label) throws IOException {
         Files.createDirectories(disk.path());
         disk.lock();
-        if (disk.examine() instanceof DiskContents.Labeled(DiskLabel other)
-                && other.stage() != DiskLabel.Stage.FOUNDING) {
-            throw new ConfigException("another process has just taken " + disk);
+        if (disk.examine() instanceof DiskContents.Labeled(DiskLabel other)) {
+            if (other.stage() != DiskLabel.Stage.FOUNDING) {
+                throw new ConfigException("another process has just taken " + disk);
+            }
+            disk.deleteMonitor();
         }
-        disk.deleteMonitor();
         disk.claim(label);
         return label;
+    }
+
+    /** Returns the name of the key with which a server manages its cluster. */
+    static EntityName clientOf(DiskSet disks, String host) {
+        return disks.isHome() ? HostReport.keyOf(host) : Membership.CLIENT;
     }
 
     static String hostName() {
         return HostName.brief().replaceAll("[^A-Za-z0-9_-]", "_").replaceFirst("^(default)?$", "host");
     }
 
-    private Membership joinWith(JoinToken token) throws IOException, InterruptedException {
+    private Membership joinWith(JoinToken token, @Nullable String given) throws IOException, InterruptedException {
         options.requireSafeSecrets();
         if (!Instant.now().isBefore(token.expiry())) {
             throw new ConfigException(
                     "the join token has expired at " + token.expiry() + ": get a new one with 'spirula token'");
         }
         String address = HostNetwork.choose(
-                options.address(),
-                null,
-                MonHostParser.parse(token.monHost()).getFirst().front());
+                given, null, MonHostParser.parse(token.monHost()).getFirst().front());
         try {
             return join(token, Addresses.of(address), null);
         } catch (RadosException.TimedOut e) {
@@ -247,10 +272,13 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
      * @throws RadosException if the monitors do not answer or refuse; the disks are then unchanged
      */
     Membership join(JoinToken token, Addresses addresses, @Nullable PeerView peers) throws InterruptedException {
-        HostNetwork.requireFree(InetAddress.ofLiteral(addresses.own()), options.portOfNewMonitors(), "--mon-port");
+        if (!disks.all().getFirst().hasMonitor()) {
+            HostNetwork.requireFree(InetAddress.ofLiteral(addresses.own()), options.portOfNewMonitors(), "--mon-port");
+        }
         file().requireCluster(token.fsid());
         String key = token.redeem();
         ClusterState state;
+        String host;
         try (var admin = new ClusterAdmin(
                 ClusterAdmin.client(Membership.CLIENT, key, token.monHost()).connect())) {
             state = admin.state();
@@ -262,18 +290,22 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
                     .requireSameAs(
                             admin.run("mon metadata"),
                             peers != null || PoolPlan.layout(state).isPresent());
+            if (peers == null || PoolPlan.layout(state).isPresent()) { // The pools wait for all peers.
+                requireLayout(options, state);
+            }
+            if (!disks.isHome() && disks.all().size() < 2 && PoolPlan.needsPairOfDisks(state)) {
+                throw new ConfigException(
+                        "this cluster puts two shards on each machine, so a further one needs two disks");
+            }
+            host = peers != null ? peers.self() : disks.isHome() ? hostName() : freeName(state);
+            requireFormerDisksMounted(state, host);
+            if (state.host(host).state() == HostRecord.State.GONE) {
+                admin.run(ClusterCommand.removeRecord(HostRecord.RECORDS + host));
+            }
+            if (disks.isHome()) {
+                key = admin.key(clientOf(disks, host), EntityAuth.ADMIN_CAPS);
+            }
         }
-        if (peers == null || PoolPlan.layout(state).isPresent()) { // The pools wait for all peers.
-            requireLayout(options, state);
-        }
-        if (disks.all().size() < 2 && PoolPlan.needsPairOfDisks(state)) {
-            throw new ConfigException("this cluster puts two shards on each machine, so a further one needs two disks");
-        }
-        boolean isTaken = state.map().crushMap().itemId(hostName()) != null;
-        String host = peers != null
-                ? peers.self()
-                : hostName() + (isTaken ? "-" + HexFormat.of().toHexDigits(RANDOM.nextLong(), 6) : "");
-        requireFormerDisksMounted(state, host);
         var membership = new Membership(
                 state.map().fsid(),
                 host,
@@ -286,13 +318,29 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
                 peers != null && peers.isFirst()
                         ? PoolPlan.layout(state).map(Layout::toString).orElse("")
                         : "",
+                List.of(),
                 List.of());
         disks.update(
                 disks.all(),
-                disk -> claim(disk, new DiskLabel(membership, Uuid.random(RANDOM), -1, DiskLabel.Stage.NEW, 0)));
+                disk -> claim(
+                        disk,
+                        new DiskLabel(
+                                membership,
+                                Uuid.random(RANDOM),
+                                disk.isHome() ? DiskLabel.HOME : -1,
+                                DiskLabel.Stage.NEW,
+                                0)));
         requireAllDisks();
+        Helper.of(options).takeOver(disks);
         out.println("Joined the cluster " + membership.fsid() + " as the host " + host + ".");
         return membership;
+    }
+
+    private static String freeName(ClusterState state) {
+        boolean isTaken = state.map().crushMap().itemId(hostName()) != null
+                || state.hosts().containsKey(hostName())
+                        && state.host(hostName()).state() != HostRecord.State.GONE;
+        return hostName() + (isTaken ? "-" + HexFormat.of().toHexDigits(RANDOM.nextLong(), 6) : "");
     }
 
     private void requireFormerDisksMounted(ClusterState state, String host) throws InterruptedException {
@@ -318,13 +366,14 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
         }
     }
 
-    private Membership resume(Membership last) throws IOException, InterruptedException {
+    private Membership resume(Membership last, @Nullable String given) throws IOException, InterruptedException {
         JoinToken token = options.token();
         if (token != null && !token.fsid().equals(last.fsid())) {
             throw new ConfigException("the disks belong to the cluster " + last.fsid() + ", and the token to "
                     + token.fsid() + ": clusters cannot be merged");
         }
         relabel(disks, last);
+        Helper.of(options).takeOver(disks);
         LocalMonitors monitors = LocalMonitors.read(disks, secrets());
         Optional<MonMap> stored = monitors.newestMap();
         List<EntityAddrs> known = stored.map(
@@ -338,33 +387,29 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
                     + " disks with a monitor are here, and more than half are needed: mount the others, or run 'spirula recover' with the same directories if they are lost"
                     + disks.problems().stream().map(problem -> "; " + problem).collect(Collectors.joining()));
         }
-        String address = HostNetwork.choose(options.address(), last.address(), peer.orElse(null));
-        Membership now =
-                last.at(address, address, Objects.requireNonNullElse(options.monitorPort(), last.monitorPort()));
-        if (stored.isPresent()) {
-            Map<String, DiskLabel> members = monitors.membersOf(stored.get());
-            // With fewer than half here, the other machines replace the monitors that cannot listen at their addresses.
-            boolean isCurrent = 2 * present >= known.size();
-            MonMap moved = isCurrent ? moved(stored.get(), members, last, now) : stored.get();
-            requireFreePorts(now, members.values());
-            monitors.adopt(moved.monitors().equals(stored.get().monitors()) ? moved : monitors.asNext(moved));
-            now = isCurrent ? now.withMonHost(monHost(moved)) : now;
+        if (stored.isPresent() && 2 * present >= known.size()) {
+            monitors.adopt(stored.get()); // An interrupted recovery has changed only some of the stores.
         }
+        Membership now = last;
         if (token != null && Instant.now().isBefore(token.expiry()) && !hasMajority) { // The monitors may have moved.
             now = now.withMonHost(Stream.of((now.monHost() + "," + token.monHost()).split(","))
                     .distinct()
                     .collect(Collectors.joining(",")));
         }
-        return resealed(now);
+        return resumeAt(now, Addresses.of(HostNetwork.choose(given, last.address(), peer.orElse(null))), monitors);
     }
 
-    /** Resumes disks whose monitors follow their DNS name, and so tell the other monitors of a new address. */
+    /** Resumes disks at an address. If that is a new one, their monitors tell the others. */
     Membership resumeAt(Membership last, Addresses addresses) throws InterruptedException {
+        return resumeAt(last, addresses, LocalMonitors.read(disks, secrets()));
+    }
+
+    private Membership resumeAt(Membership last, Addresses addresses, LocalMonitors monitors)
+            throws InterruptedException {
         Membership now = last.at(
                 addresses.own(),
                 addresses.ofMonitors(),
                 Objects.requireNonNullElse(options.monitorPort(), last.monitorPort()));
-        LocalMonitors monitors = LocalMonitors.read(disks, secrets());
         monitors.newestMap()
                 .ifPresent(map -> requireFreePorts(now, monitors.membersOf(map).values()));
         return resealed(now);
@@ -383,22 +428,6 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
         Membership now = machine.withKey(secrets().reseal(machine.key(), "the disks' labels"));
         relabel(disks, now);
         return now;
-    }
-
-    /** Returns the map with this machine's present address and ports, also for its monitors whose disks are absent. */
-    private static MonMap moved(MonMap map, Map<String, DiskLabel> present, Membership last, Membership now) {
-        List<MonInfo> all = new ArrayList<>();
-        for (MonInfo monitor : map.members()) {
-            EntityAddr old = monitor.addrs().front();
-            DiskLabel label = present.get(monitor.name());
-            int slot = label == null ? old.port() - last.monitorPort() : label.monitorSlot();
-            all.add(
-                    label != null || last.isHere(old)
-                            ? monitor.withAddrs(
-                                    EntityAddrs.of(EntityAddr.msgr2(now.monitorAddress(), now.monitorPort() + slot, 0)))
-                            : monitor);
-        }
-        return map.withMembers(all);
     }
 
     static String monHost(MonMap map) {

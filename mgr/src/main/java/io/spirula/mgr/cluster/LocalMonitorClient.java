@@ -94,7 +94,11 @@ public final class LocalMonitorClient {
      * Queues a monitor command for the next commit. An argument is a string, a number, a boolean or a list of strings.
      */
     public void stageCommand(String prefix, Map<String, ?> arguments) {
-        stage(new MonitorStateChange.RunCommand(call(prefix, arguments, Bytes.EMPTY, self)));
+        stageCommand(prefix, arguments, Bytes.EMPTY);
+    }
+
+    public void stageCommand(String prefix, Map<String, ?> arguments, Bytes input) {
+        stage(new MonitorStateChange.RunCommand(call(prefix, arguments, input, self)));
     }
 
     /** Builds a parsed command from a prefix and arguments, as if {@code sender} had sent it as JSON. */

@@ -272,6 +272,15 @@ public final class CrashModule implements ManagerModule {
         }
     }
 
+    /** Ends the health warning for the crashes of a daemon, such as {@code osd.3}. */
+    public void archiveAllOf(String daemon) {
+        all().forEach((id, crash) -> {
+            if (crash.path("entity_name").asText().equals(daemon)) {
+                archive(id, crash);
+            }
+        });
+    }
+
     private CommandHandlerResult archiveAll(CommandInvocation call) {
         all().forEach(this::archive);
         return CommandHandlerResult.committed("");

@@ -58,6 +58,7 @@ import io.spirula.mgr.health.ServerHealthModule;
 import io.spirula.mgr.module.ManagerCommandDispatcher;
 import io.spirula.mgr.module.ManagerModule;
 import io.spirula.mgr.module.ModuleRegistry;
+import io.spirula.mgr.orch.OrchestratorModule;
 import io.spirula.mgr.osd.OsdSafetyCommands;
 import io.spirula.mgr.osd.OsdStatusCommand;
 import io.spirula.mgr.osd.OsdUsageCommands;
@@ -234,7 +235,19 @@ public final class MgrDaemon implements MonToMgrInterface {
                 r -> new DeviceHealthModule(new DeviceInventory(cluster, reports.smart(), clock), config));
         modules.add(
                 "health_webhook", r -> new WebhookModule(store(), env.clients().webhook(), r, env.random()));
-        modules.add("crash", r -> new CrashModule(store(), config, clock));
+        CrashModule crashes = modules.add("crash", r -> new CrashModule(store(), config, clock));
+        DeviceInventory devices = new DeviceInventory(cluster, reports.smart(), clock);
+        modules.add(
+                "orchestrator",
+                r -> new OrchestratorModule(
+                        cluster,
+                        monitor,
+                        reports,
+                        gateways::snapshot,
+                        devices::list,
+                        crashes::archiveAllOf,
+                        r,
+                        env.random()));
 
         VolumesModule volumes = modules.add(
                 "volumes",

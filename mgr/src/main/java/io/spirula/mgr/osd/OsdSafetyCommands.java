@@ -28,7 +28,7 @@ import java.util.TreeSet;
  * remove an OSD only if that check passes. Source of their answers: mgr/DaemonServer.cc.
  */
 public record OsdSafetyCommands(ClusterView cluster, LocalMonitorClient monitor, PgMap pgMap) {
-    private static final String SAFE_STEPS = " Keep the disks. Start any OSDs that are down, and"
+    static final String SAFE_STEPS = " Keep the disks. Start any OSDs that are down, and"
             + " wait until these PGs have recovered; 'ceph pg explain PG' says what a PG waits for. If a disk cannot"
             + " be read, 'ceph osd lost' gives its data up.";
 

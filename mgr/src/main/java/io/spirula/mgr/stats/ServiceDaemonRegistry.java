@@ -75,7 +75,9 @@ public final class ServiceDaemonRegistry {
             long globalId,
             EntityAddr addr,
             Map<String, String> metadata,
-            Map<String, String> status) {}
+            Map<String, String> status,
+            Instant seen,
+            long seenNanos) {}
 
     private final Clock clock;
     private final TreeMap<DaemonName, Daemon> daemons =
@@ -234,7 +236,8 @@ public final class ServiceDaemonRegistry {
                 .sorted(Comparator.comparingLong(e -> e.getValue().startEpoch))
                 .map(e -> {
                     Daemon d = e.getValue();
-                    return new Registration(e.getKey(), d.key, d.globalId, d.addr, d.metadata, d.status);
+                    return new Registration(
+                            e.getKey(), d.key, d.globalId, d.addr, d.metadata, d.status, d.seen, d.seenNanos);
                 })
                 .toList();
     }

@@ -2,8 +2,6 @@ package io.spirula.mon.config;
 
 import io.spirula.common.auth.caps.MonCaps;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.Decoder;
-import io.spirula.common.encoding.Encoder;
 import io.spirula.common.message.mon.KvData;
 import io.spirula.common.mgrlink.MonitorStateSnapshot;
 import io.spirula.mon.service.PaxosService;
@@ -31,7 +29,7 @@ public final class ConfigKeyService extends PaxosService {
      * them, so a client that could write them would gain those daemons' privileges.
      */
     private static final List<String> RESERVED =
-            List.of("config/", "config-history/", MonitorStateSnapshot.STORE_PREFIX);
+            List.of("config/", "config-history/", MonitorStateSnapshot.STORE_PREFIX, MonitorStateSnapshot.HOSTS_PREFIX);
 
     private static final String SUBSCRIPTION = "kv:";
 
@@ -106,10 +104,11 @@ public final class ConfigKeyService extends PaxosService {
             Map<String, Optional<Bytes>> updates = new TreeMap<>();
             boolean isIncremental = ofManagerVersion > 0
                     && ofManagerVersion < version()
-                    && collect(ofManagerVersion + 1, MonitorStateSnapshot.STORE_PREFIX, updates);
+                    && MonitorStateSnapshot.STORE_PREFIXES.stream()
+                            .allMatch(start -> collect(ofManagerVersion + 1, start, updates));
             if (!isIncremental) {
                 TreeMap<String, Bytes> all = new TreeMap<>();
-                scan(MonitorStateSnapshot.STORE_PREFIX, all::put);
+                MonitorStateSnapshot.STORE_PREFIXES.forEach(start -> scan(start, all::put));
                 ofManager = Collections.unmodifiableNavigableMap(all);
             } else if (!updates.isEmpty()) {
                 TreeMap<String, Bytes> all = new TreeMap<>(ofManager);
@@ -154,21 +153,7 @@ public final class ConfigKeyService extends PaxosService {
     protected void encodePending(StoreTransaction transaction, long version) {
         pending.forEach((key, value) ->
                 value.ifPresentOrElse(v -> transaction.put(KEYS, key, v), () -> transaction.erase(KEYS, key)));
-        transaction.put(prefix(), Long.toString(version), encode(pending));
-    }
-
-    private static Bytes encode(Map<String, Optional<Bytes>> changes) {
-        return new Encoder()
-                .map(changes, (k, o) -> o.string(k), (v, o) -> {
-                    o.bool(v.isPresent());
-                    v.ifPresent(o::bytes);
-                })
-                .toBytes();
-    }
-
-    private static Map<String, Optional<Bytes>> decode(Bytes changes) {
-        return new Decoder(changes)
-                .map(Decoder::string, d -> d.bool() ? Optional.of(d.bytes()) : Optional.<Bytes>empty());
+        transaction.put(prefix(), Long.toString(version), KvData.encode(pending));
     }
 
     @Override
@@ -202,7 +187,7 @@ public final class ConfigKeyService extends PaxosService {
             scan(keyPrefix, (key, value) -> updates.put(key, Optional.of(value)));
         }
         updates.keySet().removeIf(key -> !isAccessible(key, session.caps()));
-        session.send(new KvData(version(), keyPrefix, incremental, encode(updates)));
+        session.send(new KvData(version(), keyPrefix, incremental, KvData.encode(updates)));
         session.sent(what, version());
     }
 
@@ -212,7 +197,7 @@ public final class ConfigKeyService extends PaxosService {
             if (changes == null) {
                 return false;
             }
-            decode(changes).forEach((key, value) -> {
+            KvData.decode(changes).forEach((key, value) -> {
                 if (key.startsWith(keyPrefix)) {
                     updates.put(key, value);
                 }

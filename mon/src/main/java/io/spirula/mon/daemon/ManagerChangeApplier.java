@@ -100,7 +100,9 @@ record ManagerChangeApplier(
     }
 
     private CommandHandlerResult store(String key, @Nullable Bytes value) {
-        invalidIf(!key.startsWith(MonitorStateSnapshot.STORE_PREFIX), "the key is not the manager's");
+        invalidIf(
+                MonitorStateSnapshot.STORE_PREFIXES.stream().noneMatch(key::startsWith),
+                "the key is not the manager's");
         if (value == null) {
             configKeys.remove(key);
         } else {

@@ -17,6 +17,7 @@ import io.spirula.common.maps.fs.FsFeatures;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.common.maps.fs.MdsMap;
+import io.spirula.common.maps.fs.MdsStopCheck;
 import io.spirula.common.message.CompatSet;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.mdsmap.MdsmapService;
@@ -25,7 +26,6 @@ import io.spirula.mon.service.DaemonMetadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** The commands that show file systems and metadata servers. Replies follow Ceph's mon/MDSMonitor.cc. */
@@ -146,28 +146,13 @@ public record FsQueryCommands(OsdmapService osdmap, MdsmapService mdsmap, FsLook
 
     private CommandHandlerResult okToStop(CommandInvocation call) {
         FsMap map = lookup.committed(call);
-        if (map.fileSystems().values().stream().anyMatch(MdsMap::isDegraded)) {
-            return CommandHandlerResult.refused(Errno.EBUSY, "one or more filesystems is currently degraded");
-        }
         List<MdsInfo> stopping = call.strings("ids").stream()
                 .flatMap(id -> Stream.ofNullable(FsLookup.daemon(map, id)))
                 .distinct()
                 .toList();
-        Set<Long> active = new TreeSet<>();
-        Set<Long> standby = new TreeSet<>();
-        for (MdsInfo daemon : stopping) {
-            MdsInfo follower = map.viewOf(daemon.gid()).follower(daemon.rank());
-            if (daemon.rank() == MdsInfo.NO_RANK) {
-                standby.add(daemon.gid());
-            } else if (daemon.holdsRank() && (follower == null || stopping.contains(follower))) {
-                active.add(daemon.gid());
-            }
-        }
-        refuseIf(
-                map.standbys().size() - standby.size() < active.size(),
-                Errno.EBUSY,
-                "insufficent standby MDS daemons to stop active gids " + CommandOutputFormats.joined(active)
-                        + " and/or standby gids " + CommandOutputFormats.joined(standby));
-        return CommandHandlerResult.text("should be safe to stop [" + String.join(",", call.strings("ids")) + "]");
+        return MdsStopCheck.refusal(map, stopping)
+                .map(reason -> CommandHandlerResult.refused(Errno.EBUSY, reason))
+                .orElseGet(() -> CommandHandlerResult.text(
+                        "should be safe to stop [" + String.join(",", call.strings("ids")) + "]"));
     }
 }

@@ -5,7 +5,7 @@ import static io.spirula.common.config.GlobalConf.ADMIN_SOCKET;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.types.EntityName;
-import io.spirula.host.plan.ClusterCommand;
+import io.spirula.mgr.plan.ClusterCommand;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;

@@ -9,11 +9,11 @@ import static io.spirula.tools.csi.CsiDriver.RBD_POOL;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.Errno;
-import io.spirula.host.plan.ClusterCommand;
-import io.spirula.host.plan.ClusterState;
 import io.spirula.librados.CommandResult;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
+import io.spirula.mgr.plan.ClusterCommand;
+import io.spirula.mgr.plan.ClusterState;
 import java.util.Map;
 
 /**

@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 
 /** The option with which a command finds its cluster. */
 class ClusterOptions {
-    /** The file of a host with separate daemons. */
+    /** The file of a host whose server has a home. */
     static final Path HOST_CONF = Path.of("/etc/ceph/ceph.conf");
 
     @Option(

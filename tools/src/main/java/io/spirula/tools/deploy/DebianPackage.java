@@ -1,5 +1,6 @@
 package io.spirula.tools.deploy;
 
+import java.io.InputStream;
 import java.lang.module.ModuleDescriptor.Version;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,19 +19,24 @@ record DebianPackage(
         Path file, Version version, Version upgradesFrom, List<Integer> formats, String architecture, long neededKib) {
 
     /**
-     * Reads the control fields of a package file.
+     * Reads the control fields of a package file, and unpacks its files to see that they are whole.
      *
-     * @throws DeployException if the file is not a package of Spirula
+     * @throws DeployException if the file is damaged, or not a package of Spirula
      */
-    static DebianPackage of(Path file, Host local) {
+    static DebianPackage of(Path file) {
         if (!Files.isRegularFile(file)) {
             throw new DeployException("there is no file " + file);
         }
-        Host.ScriptResult fields =
-                local.run(HostScript.DESCRIBE_PACKAGE.with(file.toAbsolutePath().toString()));
-        if (!fields.isOk() || !fields.out().matches("spirula \\S+ \\S+( [0-9]{1,9})+;[\\w-]+;[0-9]{1,12}")) {
-            throw new DeployException(file + " is not a package of Spirula 0.1.0 or later: "
-                    + (fields.isOk() ? fields.out() : fields.error()));
+        String script = """
+                dpkg-deb --fsys-tarfile "$0" > /dev/null && dpkg-deb --show --showformat "$1" "$0"
+                """;
+        String format =
+                "${Package} ${Version} ${Spirula-Upgrades-From} ${Spirula-Store-Formats};${Architecture};${Installed-Size}";
+        SshHost.Result fields = SshHost.execute(
+                List.of("sh", "-c", script, file.toAbsolutePath().toString(), format), InputStream.nullInputStream());
+        if (fields.code() != 0 || !fields.out().matches("spirula \\S+ \\S+( [0-9]{1,9})+;[\\w-]+;[0-9]{1,12}")) {
+            throw new DeployException(file + " is damaged, or not a package of Spirula: "
+                    + (fields.code() == 0 ? fields.out() : fields.error()));
         }
         String[] parts = fields.out().split(";", 3);
         String[] words = parts[0].split(" ");

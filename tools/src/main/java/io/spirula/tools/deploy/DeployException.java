@@ -1,19 +1,18 @@
 package io.spirula.tools.deploy;
 
 /** An error that the operator can fix. The message says what is wrong and what to do. */
-sealed class DeployException extends RuntimeException {
+final class DeployException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
+    /** The errno of a command that the cluster has refused or not answered, and otherwise 0. */
+    final int errno;
+
     DeployException(String message) {
-        super(message);
+        this(0, message);
     }
 
-    /** The monitors have not answered in time. */
-    static final class NoQuorum extends DeployException {
-        private static final long serialVersionUID = 1;
-
-        NoQuorum(String message) {
-            super(message);
-        }
+    DeployException(int errno, String message) {
+        super(message);
+        this.errno = errno;
     }
 }

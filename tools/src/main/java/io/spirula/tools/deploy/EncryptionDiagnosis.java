@@ -3,8 +3,9 @@ package io.spirula.tools.deploy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.kms.EncryptionAtRest;
 import io.spirula.common.types.Uuid;
+import io.spirula.mgr.plan.ClusterState;
+import io.spirula.mon.osd.OsdSecretStore;
 import java.io.PrintStream;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,8 +34,7 @@ record EncryptionDiagnosis(Deployment deployment) {
             Matcher volume =
                     OWN_VOLUME.matcher(osds.getOrDefault(id, Map.of()).getOrDefault(EncryptionAtRest.VOLUMES, ""));
             while (volume.find()) {
-                if (EncryptedDisks.storedKey(deployment, Uuid.parse(volume.group(1)))
-                        .isEmpty()) {
+                if (!hasKey(Uuid.parse(volume.group(1)))) {
                     out.println("DANGER: the monitors lack the key of " + volume.group() + ", so a reboot loses osd."
                             + id + ": see docs/operate/encrypted-disks.md");
                     code = 1;
@@ -44,22 +44,17 @@ record EncryptionDiagnosis(Deployment deployment) {
         return code;
     }
 
-    /** Returns the monitors that have last run with a wrapping key, and the OSDs on disks of {@code --dmcrypt}. */
-    List<String> encryptedDaemons() {
-        List<String> names = new ArrayList<>();
-        metadata("mon metadata", "name").forEach((name, entries) -> {
-            if (entries.containsKey(EncryptionAtRest.STORE_KEY)) {
-                names.add("mon." + name);
-            }
-        });
-        metadata("osd metadata", "id").forEach((id, entries) -> {
-            if (OWN_VOLUME
-                    .matcher(entries.getOrDefault(EncryptionAtRest.VOLUMES, ""))
-                    .find()) {
-                names.add("osd." + id);
-            }
-        });
-        return names;
+    private boolean hasKey(Uuid volume) {
+        return deployment.values(OsdSecretStore.dmcrypt(volume)).containsKey("");
+    }
+
+    /** Returns whether an OSD is on a disk of {@code --dmcrypt}, even if the monitors have lost its key. */
+    boolean isEncrypted(int osd, ClusterState state) {
+        Map<String, String> entries = metadata("osd metadata", "id").getOrDefault(Integer.toString(osd), Map.of());
+        return OWN_VOLUME
+                        .matcher(entries.getOrDefault(EncryptionAtRest.VOLUMES, ""))
+                        .find()
+                || state.map().exists(osd) && hasKey(state.map().osd(osd).uuid());
     }
 
     /** Returns what the running gateways have reported. Gateways with different options differ in a line. */

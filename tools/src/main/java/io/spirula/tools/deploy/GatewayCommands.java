@@ -1,24 +1,17 @@
 package io.spirula.tools.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.spirula.common.auth.CryptoKey;
-import io.spirula.common.auth.EntityAuth;
-import io.spirula.common.auth.Keyring;
-import io.spirula.common.types.EntityName;
+import io.spirula.mgr.plan.HostReport;
 import io.spirula.rgw.daemon.FrontendEndpoint;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
+import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The commands that add and remove the S3 gateway of a host, which is {@code client.rgw.HOST}. */
 record GatewayCommands(Deployment deployment) {
-    /** The first gateway creates its pools. */
-    private static final Duration START = Duration.ofMinutes(5);
-
     private static final String FRONTENDS = "rgw_frontends";
 
     /**
@@ -67,129 +60,75 @@ record GatewayCommands(Deployment deployment) {
 
     /** Starts a gateway on a host, or changes its port. The port is in the monitors, and survives a reinstallation. */
     void add(String name, Frontend frontend) {
-        if (isOnlyServer(name)) {
-            throw new DeployException(name + " runs 'spirula server', which includes a gateway: restart it without"
-                    + " --no-gateway, and choose the port and TLS with --port or --rgw-frontends");
-        }
-        Host host = deployment.member(name);
-        String id = "rgw." + name;
-        EntityName entity = EntityName.client(id);
-
-        String[] files = Stream.concat(
-                        Stream.of(id), Frontend.files(frontend.certificate, frontend.privateKey).stream())
-                .toArray(String[]::new);
-        String local = deployment.run(host, name, "check the gateway's files", HostScript.CHECK_GATEWAY.with(files));
-        String wanted = frontend.option();
-        if (wanted != null && !local.isEmpty() && !local.equals(wanted)) {
-            throw new DeployException("/etc/ceph/ceph.conf on " + name + " has 'rgw frontends = " + local
-                    + "', which would override the options: remove that line, or give no options");
-        }
-        if (wanted != null) {
-            deployment
-                    .cluster()
-                    .run("config set", Map.of("who", entity.toString(), "name", FRONTENDS, "value", wanted));
-        }
-        String frontends = wanted != null ? wanted : !local.isEmpty() ? local : centralFrontends(entity);
-        List<String> ports = FrontendEndpoint.parse(frontends).stream()
-                .map(endpoint -> Integer.toString(endpoint.address().getPort()))
-                .toList();
-        String keyring =
-                Keyring.of(entity, CryptoKey.parse(key(entity))).print().strip();
-        deployment.run(host, name, "start the gateway " + id, HostScript.START_GATEWAY.with(id, keyring, frontends));
-        String probe = HostScript.PROBE_GATEWAY.with(
-                Stream.concat(Stream.of(id), ports.stream()).toArray(String[]::new));
-        deployment.await(
-                id + " answers on port " + String.join(" and ", ports),
-                START,
-                () -> host.run(probe).problem());
-        deployment.await("health watches " + id, START, () -> whyUnwatched(name));
+        String wanted = Objects.requireNonNullElseGet(frontend.option(), () -> centralFrontends(name));
+        deployment.tell(deployment.order("orch host run", "hostname", name, "what", "rgw", "frontends", wanted));
+        List<String> ports = wanted.isEmpty()
+                ? List.of()
+                : FrontendEndpoint.parse(wanted).stream()
+                        .map(endpoint -> ":" + endpoint.address().getPort())
+                        .toList();
+        deployment.await("the gateway of " + name + " serves", Deployment.START, () -> {
+            String problem = HostJobs.problemOf(deployment.host(name), "rgw.");
+            boolean listens = gateways(name)
+                    .filter(gateway -> gateway.path("up").asBoolean())
+                    .anyMatch(gateway -> ports.stream()
+                            .allMatch(port -> gateway.path("endpoints")
+                                    .valueStream()
+                                    .anyMatch(url -> url.asText().endsWith(port))));
+            return problem != null
+                    ? problem
+                    : listens ? null : "it does not listen there yet: see its log if this lasts";
+        });
         if (!deployment.isDryRun()) {
-            deployment.out().println(name + ": the gateway serves S3 on port " + String.join(" and ", ports));
+            forget(gateways(name).filter(gateway -> !gateway.path("up").asBoolean()));
+            gateways(name)
+                    .forEach(gateway -> deployment
+                            .out()
+                            .println(name + ": the gateway serves S3 at "
+                                    + gateway.path("endpoints")
+                                            .valueStream()
+                                            .map(JsonNode::asText)
+                                            .collect(Collectors.joining(" "))));
         }
     }
 
-    /** Returns null once the manager lists a host's gateway as up. Only from then on would health report its loss. */
-    private @Nullable String whyUnwatched(String name) {
-        return deployment
-                        .cluster()
-                        .run("rgw gateway ls")
-                        .valueStream()
-                        .anyMatch(ofHost(name).and(gateway -> gateway.path("up").asBoolean()))
-                ? null
-                : "it has not reported to the manager";
-    }
-
-    private static Predicate<JsonNode> ofHost(String name) {
-        Pattern own = Pattern.compile("(rgw\\.)?" + Pattern.quote(name) + "(:\\d+)?");
-        return gateway -> own.matcher(gateway.path("name").asText()).matches();
-    }
-
-    private String centralFrontends(EntityName entity) {
+    /** Returns the value that the operator has set with {@code ceph config set}, or an empty string. */
+    private String centralFrontends(String name) {
         return deployment
                 .cluster()
-                .run("config get", Map.of("who", entity.toString(), "key", FRONTENDS, "format", "plain"))
-                .asText()
-                .strip();
+                .run("config dump")
+                .valueStream()
+                .filter(entry -> entry.path("section").asText().equals("client.rgw." + name)
+                        && entry.path("name").asText().equals(FRONTENDS))
+                .map(entry -> entry.path("value").asText())
+                .findFirst()
+                .orElse("");
     }
 
-    /** An existing key keeps its caps, which may be those of release 0.1. */
-    private String key(EntityName entity) {
-        return deployment.hasKey(entity.toString())
-                ? deployment
-                        .cluster()
-                        .run("auth get-key", Map.of("entity", entity.toString()))
-                        .path("key")
-                        .asText()
-                : deployment.cluster().getOrCreateKey(entity, EntityAuth.RGW_CAPS);
+    private Stream<JsonNode> gateways(String name) {
+        return deployment
+                .ask("rgw gateway ls", Map.of())
+                .valueStream()
+                .filter(gateway -> gateway.path("key").asText().equals("client.rgw." + name));
+    }
+
+    private void forget(Stream<JsonNode> gateways) {
+        gateways.forEach(gateway -> deployment.ask(
+                "rgw gateway rm", Map.of("name", gateway.path("name").asText())));
     }
 
     /** Removes the gateway of a host that stays in the cluster. Buckets and users are not affected. */
     void remove(String name) {
-        if (isOnlyServer(name)) {
-            throw new DeployException(name + " runs 'spirula server': restart it with --no-gateway, and then run"
-                    + " 'ceph rgw gateway rm rgw." + name + "'");
+        deployment.tell(deployment.order("orch host run", "hostname", name, "what", "no-rgw"));
+        deployment.await("the gateway of " + name + " has stopped", Deployment.START, () -> {
+            HostReport report = deployment.host(name).report();
+            return report == null || report.daemons().containsKey("rgw." + name)
+                    ? "its server has yet to stop it"
+                    : null;
+        });
+        if (!deployment.isDryRun()) {
+            forget(gateways(name));
+            deployment.cluster().run("auth rm", Map.of("entity", "client.rgw." + name));
         }
-        remove(deployment.member(name), name, ofHost(name));
-    }
-
-    /**
-     * Removes the gateway of a host that leaves the cluster, and forgets all others that ran there.
-     *
-     * @param host null if it does not answer
-     */
-    void removeWithHost(@Nullable Host host, String name) {
-        remove(
-                deployment.hasKey("client.rgw." + name) ? host : null,
-                name,
-                gateway -> gateway.path("host").asText().equals(name));
-    }
-
-    private void remove(@Nullable Host host, String name, Predicate<JsonNode> isRemoved) {
-        String id = "rgw." + name;
-        if (host != null) {
-            deployment.run(host, name, "stop the gateway " + id, HostScript.REMOVE_GATEWAY.with(id));
-        }
-        if (deployment.hasKey("client." + id)) {
-            deployment.cluster().run("config rm", Map.of("who", "client." + id, "name", FRONTENDS));
-            deployment.cluster().run("auth rm", Map.of("entity", "client." + id));
-        }
-        try {
-            deployment
-                    .cluster()
-                    .run("rgw gateway ls")
-                    .valueStream()
-                    .filter(isRemoved)
-                    .forEach(gateway -> deployment
-                            .cluster()
-                            .run(
-                                    "rgw gateway rm",
-                                    Map.of("name", gateway.path("name").asText())));
-        } catch (DeployException e) { // A gateway can be removed while no manager runs.
-            deployment.out().println("warning: 'ceph rgw gateway ls' may still list " + id + ": " + e.getMessage());
-        }
-    }
-
-    private boolean isOnlyServer(String name) {
-        return !deployment.inventory().containsKey(name) && deployment.isServer(name);
     }
 }

@@ -8,24 +8,23 @@ import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.json.Jackson;
 import io.spirula.common.types.EntityName;
-import io.spirula.host.plan.ClusterCommand;
+import io.spirula.common.types.Errno;
 import io.spirula.host.setup.ClusterCommandClient;
 import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.CommandResult;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
 import io.spirula.mgr.daemon.MgrDaemon;
+import io.spirula.mgr.plan.ClusterCommand;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Sends commands through librados to the cluster that a ceph.conf names. Connects at the first command, and again after
- * an error.
- */
+/** Sends commands through librados to a cluster. Connects at the first command, and again after an error. */
 final class RadosCommandClient implements ClusterCommandClient, AutoCloseable {
 
     /** The commands that the manager handles, and not the monitors. */
@@ -34,11 +33,15 @@ final class RadosCommandClient implements ClusterCommandClient, AutoCloseable {
             .map(CommandSpec::prefix)
             .collect(Collectors.toSet());
 
-    private final Path conf;
+    private final Supplier<Rados> connector;
     private @Nullable Rados rados;
 
+    RadosCommandClient(Supplier<Rados> connector) {
+        this.connector = connector;
+    }
+
     RadosCommandClient(Path conf) {
-        this.conf = conf;
+        this(() -> connect(conf));
     }
 
     @Override
@@ -52,30 +55,33 @@ final class RadosCommandClient implements ClusterCommandClient, AutoCloseable {
                     : connected().monCommand(json);
         } catch (RadosException e) {
             close();
-            String message = "no monitor answers '" + prefix + "': " + e.getMessage();
-            throw e instanceof RadosException.TimedOut
-                    ? new DeployException.NoQuorum(message)
-                    : new DeployException(message);
+            throw new DeployException(
+                    e instanceof RadosException.TimedOut ? Errno.ETIMEDOUT : 0,
+                    "no monitor answers '" + prefix + "': " + e.getMessage());
         }
         if (result.code() != 0) {
-            throw new DeployException("'" + prefix + "' failed: " + result.status());
+            throw new DeployException(
+                    -result.code(), (prefix.startsWith("orch ") ? "" : "'" + prefix + "' failed: ") + result.status());
         }
         String text = result.output().utf8();
         JsonNode tree = Jackson.treeOrMissing(text);
         return tree.isMissingNode() && !text.isBlank() ? TextNode.valueOf(text) : tree;
     }
 
-    private Rados connected() {
+    Rados connected() {
         if (rados == null) {
-            if (!Files.exists(conf)) {
-                throw new DeployException("there is no " + conf + " on this host: run 'spirula bootstrap' to create a"
-                        + " cluster, or this command on a host that has a monitor."
-                        + " For 'spirula server', give --conf DISK");
-            }
-            rados = ClientBootstrap.connect(Config.of(EntityName.client("admin"), CephConf.load(conf))
-                    .with(Map.of("client_mount_timeout", "15", "rados_mon_op_timeout", "30")));
+            rados = connector.get();
         }
         return rados;
+    }
+
+    private static Rados connect(Path conf) {
+        if (!Files.exists(conf)) {
+            throw new DeployException("there is no " + conf + " on this host: give --conf with a disk of the server, or"
+                    + " run 'spirula bootstrap' to create a cluster");
+        }
+        return ClientBootstrap.connect(Config.of(EntityName.client("admin"), CephConf.load(conf))
+                .with(Map.of("client_mount_timeout", "15", "rados_mon_op_timeout", "30")));
     }
 
     @Override

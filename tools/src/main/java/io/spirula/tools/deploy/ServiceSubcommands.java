@@ -25,11 +25,11 @@ final class ServiceSubcommands {
     private ServiceSubcommands() {}
 
     /** Returns the number in an argument such as {@code 3} or {@code osd.3}. */
-    static String osdNumber(String argument) {
+    static int osdNumber(String argument) {
         if (!OsdIdParser.isOne(argument)) {
             throw new DeployException(argument + " is not the number of an OSD");
         }
-        return Integer.toString(OsdIdParser.parse(argument));
+        return OsdIdParser.parse(argument);
     }
 
     /** The parts that these subcommands share. */
@@ -56,8 +56,8 @@ final class ServiceSubcommands {
 
         @Override
         public void run() {
-            String number = osdNumber(id);
-            spirula().change(options, deployment -> new OsdRemoval(deployment).remove(number));
+            int number = osdNumber(id);
+            spirula().change(options, deployment -> new DiskJobs(deployment).remove(number));
         }
     }
 
@@ -70,7 +70,7 @@ final class ServiceSubcommands {
         @Parameters(index = "0", paramLabel = "enter|exit", description = "Begin or end the maintenance.")
         String action = "";
 
-        @Parameters(index = "1", paramLabel = "HOST", description = "The host's name in 'ceph osd tree'.")
+        @Parameters(index = "1", paramLabel = "HOST", description = "The host's name in 'spirula status'.")
         String host = "";
 
         @Option(names = "--interrupt-clients", description = "Enter even if clients have to wait for the host.")
@@ -96,11 +96,10 @@ final class ServiceSubcommands {
             }
             Duration patience = ConfigValueParser.span("--wait", wait);
             spirula().change(options, deployment -> {
-                Maintenance maintenance = new Maintenance(deployment, host, patience);
                 if (enters) {
-                    maintenance.enter(interruptsClients);
+                    new HostJobs(deployment).enterMaintenance(host, interruptsClients, patience);
                 } else {
-                    maintenance.exit(isOffline);
+                    new HostJobs(deployment).exitMaintenance(host, isOffline, patience);
                 }
             });
         }
@@ -128,23 +127,19 @@ final class ServiceSubcommands {
             boolean isTaken = osd != null
                     && disk.examine() instanceof DiskContents.Labeled(DiskLabel label)
                     && label.osd() != osd;
-            if (!isTaken && options.isDryRun) {
-                ReplacementRequest.requireEmpty(disk);
-                spirula().change(options, deployment -> new ServerDiskReplacement(deployment, disk, osd).preview());
-                return 0;
-            }
             try {
-                if (!isTaken && !ReplacementRequest.submit(disk, osd)) {
-                    System.out.println(
-                            "No server has taken " + disk + " yet. One does when it runs with this directory,"
-                                    + " and may write to it. If the old disk still works, run the command again then.");
+                if (!isTaken
+                        && !options.isDryRun
+                        && !ReplacementRequest.submit(disk, osd == null ? ReplacementRequest.ANY : osd.toString())) {
+                    System.out.println("No server has taken " + disk
+                            + " yet. One does when it runs with this directory, and may write to it.");
                     return 0;
                 }
             } catch (IOException e) {
                 throw new ConfigException(DiskSet.describe(e), e);
             }
-            options.conf = Objects.requireNonNullElse(options.conf, disk.conf());
-            spirula().change(options, deployment -> new ServerDiskReplacement(deployment, disk, osd).complete());
+            options.conf = options.conf != null || options.isDryRun ? options.conf : disk.conf();
+            spirula().change(options, deployment -> new DiskJobs(deployment).replace(disk, osd));
             return 0;
         }
     }

@@ -3,6 +3,7 @@ package io.spirula.tools.deploy;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.ConfigValueParser;
 import io.spirula.common.kms.WrappingKey;
+import io.spirula.host.JoinToken;
 import io.spirula.host.disk.DiskDirectory;
 import io.spirula.librados.RadosException;
 import io.spirula.tools.cli.PicocliProgram;
@@ -16,7 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The {@code spirula} command, which runs a server, or builds and maintains a cluster of separate daemons. */
+/** The {@code spirula} command, which runs a server, and builds and maintains its cluster. */
 @Command(
         name = "spirula",
         subcommands = {
@@ -36,21 +37,17 @@ import picocli.CommandLine.Parameters;
             ServerCommands.Recover.class,
             SmokeTestCommand.class,
             SetupCsiCommand.class,
-            DiskListing.Subcommand.class,
             ServiceSubcommands.RemoveOsd.class,
             ServiceSubcommands.HostMaintenance.class
         },
         description = {
-            "The commands from server to smoke-test are for servers: see docs/operate/server.md.",
-            "setup-csi is for servers on Kubernetes: see docs/operate/kubernetes.md.",
-            "devices, remove-osd and maintenance are also for servers, with --conf DISK.",
-            "The other commands maintain a cluster of separate daemons: see docs/operate/operations.md.",
-            "They run as root on a host with a monitor, and reach the other hosts by ssh as root.",
-            "Each command can be repeated, and completes the work of an interrupted one."
+            "Start with 'server' for some directories, or with 'bootstrap' for whole hosts: see docs/operate/server.md.",
+            "The other commands work on either: see docs/operate/operations.md.",
+            "They find the cluster through /etc/ceph/ceph.conf, CEPH_CONF or --conf DISK.",
+            "A job goes on if its command is interrupted. Repeat the command to follow it."
         })
 public final class Spirula {
     private final PrintStream out;
-    private final Host local = SshHost.local();
 
     private Spirula(PrintStream out) {
         this.out = out;
@@ -75,7 +72,7 @@ public final class Spirula {
     /** Runs a command on the cluster of a ceph.conf, and returns its exit code. Connects at its first request. */
     private int on(Path conf, ToIntFunction<Deployment> command) {
         try (RadosCommandClient cluster = new RadosCommandClient(conf)) {
-            return command.applyAsInt(new Deployment(cluster, SshHost::at, out, Spirula::second));
+            return command.applyAsInt(new Deployment(cluster, out, false));
         }
     }
 
@@ -85,18 +82,12 @@ public final class Spirula {
 
     /** Runs the steps of a command that changes the cluster, or with {@code --dry-run} prints them. */
     void change(ClusterOptions.ForChange options, Consumer<Deployment> steps) {
-        on(options, deployment -> {
-            (options.isDryRun ? deployment.dryRun() : deployment).perform(steps);
-            return 0;
-        });
+        change(new RadosCommandClient(options.conf(System.getenv())), options.isDryRun, steps);
     }
 
-    private static void second() {
-        try {
-            Thread.sleep(Duration.ofSeconds(1));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new DeployException("interrupted; run the same command again to complete it");
+    private void change(RadosCommandClient cluster, boolean isDryRun, Consumer<Deployment> steps) {
+        try (cluster) {
+            new Deployment(cluster, out, isDryRun).perform(steps);
         }
     }
 
@@ -106,12 +97,12 @@ public final class Spirula {
             @Option(
                             names = "--wrapping-key",
                             paramLabel = "KEY",
-                            description = "Encrypt the monitor's store: file:PATH or credential:NAME.")
+                            description = "Encrypt the keys on the host: file:PATH or credential:NAME.")
                     @Nullable
                     String wrappingKey) {
         String key = Objects.requireNonNullElse(wrappingKey, System.getenv().getOrDefault(WrappingKey.VARIABLE, ""));
         on(ClusterOptions.HOST_CONF, deployment -> {
-            new HostCommands(deployment, key).bootstrap(local, HostCommands.numeric(address));
+            new HostSetup(deployment, key).bootstrap(HostSetup.numeric(address));
             return 0;
         });
     }
@@ -124,18 +115,38 @@ public final class Spirula {
             @Option(
                             names = "--wrapping-key",
                             paramLabel = "KEY",
-                            description = "The key of the monitor's store (default: as in this host's ceph.conf).")
+                            description = "The key for the keys on the host (default: as on this host).")
                     @Nullable
                     String wrappingKey,
+            @Option(
+                            names = "--join",
+                            paramLabel = "TOKEN",
+                            description = "Run on the new host itself, without ssh; see 'spirula token'.")
+                    @Nullable
+                    String token,
+            @Option(
+                            names = "--interrupt-clients",
+                            description = "Adopt separate daemons even if clients have to wait for them.")
+                    boolean interruptsClients,
             @Mixin ClusterOptions.ForChange options) {
-        String key = wrappingKey != null ? wrappingKey : localWrappingKey();
+        String key = wrappingKey != null ? wrappingKey : HostSetup.localWrappingKey();
         change(
-                options,
-                deployment -> new HostCommands(deployment, key).add(HostCommands.numeric(address), wantsMonitor));
+                token == null
+                        ? new RadosCommandClient(options.conf(System.getenv()))
+                        : new RadosCommandClient(JoinToken.decode(token)::connect),
+                options.isDryRun,
+                deployment -> new HostSetup(deployment, key)
+                        .add(HostSetup.numeric(address), wantsMonitor, interruptsClients));
     }
 
-    private String localWrappingKey() {
-        return local.run(HostScript.PROBE_WRAPPING_KEY.with()).out();
+    @Command(
+            description = "Replace the separate daemons of release 0.2 by a server on each host. No data moves.",
+            footer = "spirula adopt")
+    void adopt(
+            @Option(names = "--interrupt-clients", description = "Proceed even if clients have to wait for a host.")
+                    boolean interruptsClients,
+            @Mixin ClusterOptions.ForChange options) {
+        change(options, deployment -> new HostSetup(deployment, HostSetup.localWrappingKey()).adopt(interruptsClients));
     }
 
     @Command(
@@ -152,12 +163,11 @@ public final class Spirula {
             @Option(names = "--interrupt-clients", description = "Proceed even if clients have to wait for a host.")
                     boolean interruptsClients,
             @Mixin ClusterOptions.ForChange options) {
-        Map<String, String> addresses = AddressChange.parse(words);
-        boolean usesOwnConf = options.conf(System.getenv()).equals(ClusterOptions.HOST_CONF);
+        Map<String, String> addresses = HostJobs.parseAddresses(words);
         change(
                 options,
-                deployment -> new AddressChange(deployment, interruptsClients, usesOwnConf ? List.of(local) : List.of())
-                        .run(addresses));
+                deployment -> new HostJobs(deployment)
+                        .setAddresses(addresses, interruptsClients, options.conf(System.getenv())));
     }
 
     @Command(
@@ -174,9 +184,9 @@ public final class Spirula {
                     @Nullable
                     List<String> paths,
             @Mixin ClusterOptions.ForChange options) {
-        List<String> named = Objects.requireNonNullElse(paths, List.of());
-        named.forEach(OsdLayout::check);
-        change(options, deployment -> new OsdActivation(deployment, host, named).run());
+        change(
+                options,
+                deployment -> new DiskJobs(deployment).activate(host, Objects.requireNonNullElse(paths, List.of())));
     }
 
     @Command(
@@ -227,22 +237,9 @@ public final class Spirula {
                             paramLabel = "DEVICE|DIR",
                             description = "Empty disks or directories.")
                     List<String> paths,
-            @Mixin LayoutOptions layout,
-            @Mixin ClusterOptions options) {
-        List<OsdLayout> all = paths.stream().map(layout::with).toList();
-        on(options, deployment -> {
-            OsdCommands osds = new OsdCommands(deployment);
-            all.forEach(one -> osds.add(host, layout.isEncrypted ? osds.encrypt(host, one) : one));
-            remindOfBackup(layout);
-            ClusterComparison.print(deployment);
-            return 0;
-        });
-    }
-
-    private void remindOfBackup(LayoutOptions layout) {
-        if (layout.isEncrypted) {
-            out.println("Only the monitors have the keys: run 'ceph-monstore-tool FILE backup' now.");
-        }
+            @Mixin DiskJobs.LayoutOptions layout,
+            @Mixin ClusterOptions.ForChange options) {
+        change(options, deployment -> new DiskJobs(deployment).add(host, paths, layout));
     }
 
     @Command(
@@ -254,23 +251,13 @@ public final class Spirula {
             @Parameters(paramLabel = "DEVICE|DIR", description = "An empty disk or directory.") String path,
             @Option(names = "--no-dmcrypt", description = "Give an encrypted OSD a disk without encryption.")
                     boolean endsEncryption,
-            @Mixin LayoutOptions layout,
+            @Mixin DiskJobs.LayoutOptions layout,
             @Mixin ClusterOptions.ForChange options) {
-        String number = ServiceSubcommands.osdNumber(id);
+        int number = ServiceSubcommands.osdNumber(id);
         if (endsEncryption && layout.isEncrypted) {
             throw new DeployException("give either --dmcrypt or --no-dmcrypt");
         }
-        OsdLayout disks = layout.with(path);
-        change(options, deployment -> {
-            OsdReplacement replacement = new OsdReplacement(deployment, number, disks);
-            if (!replacement.isComplete()) {
-                if (!endsEncryption && !layout.isEncrypted) {
-                    new OsdCommands(deployment).requireUnencrypted(number);
-                }
-                replacement.run(layout.isEncrypted);
-                remindOfBackup(layout);
-            }
-        });
+        change(options, deployment -> new DiskJobs(deployment).replace(number, path, layout, endsEncryption));
     }
 
     @Command(
@@ -280,7 +267,7 @@ public final class Spirula {
     void addMds(
             @Parameters(paramLabel = "HOST", description = "The host's name.") String host,
             @Mixin ClusterOptions.ForChange options) {
-        change(options, deployment -> new HostCommands(deployment).addMds(host));
+        change(options, deployment -> new HostJobs(deployment).addMds(host));
     }
 
     @Command(
@@ -290,7 +277,7 @@ public final class Spirula {
     void removeHost(
             @Parameters(paramLabel = "HOST", description = "The host's name.") String host,
             @Mixin ClusterOptions.ForChange options) {
-        change(options, deployment -> new HostCommands(deployment, localWrappingKey()).remove(host));
+        change(options, deployment -> new HostJobs(deployment).remove(host));
     }
 
     @Command(description = "Show the hosts, their daemons and the cluster's health.", footer = "spirula status")
@@ -299,10 +286,25 @@ public final class Spirula {
     }
 
     @Command(
-            description = "Install a package on one host after the other, without interrupting clients.",
+            description = "List the hosts' disks: model, serial number, size, health, and their OSDs or 'free'.",
+            footer = "spirula devices host2")
+    int devices(
+            @Parameters(paramLabel = "HOST", arity = "0..1", description = "The host's name (default: all hosts).")
+                    @Nullable
+                    String host,
+            @Mixin ClusterOptions options) {
+        return on(options, deployment -> new StatusAndDoctorCommands(deployment, out).devices(host));
+    }
+
+    @Command(
+            description = "Restart one host after the other with a new package, without interrupting clients.",
             footer = "spirula upgrade ./spirula.deb")
     void upgrade(
-            @Parameters(paramLabel = "PACKAGE.deb", arity = "0..1", description = "The package to install.") @Nullable
+            @Parameters(
+                            paramLabel = "PACKAGE.deb",
+                            arity = "0..1",
+                            description = "The package to install, unless the hosts have it.")
+                    @Nullable
                     Path file,
             @Option(
                             names = "--finalize",
@@ -317,23 +319,19 @@ public final class Spirula {
             @Option(names = "--interrupt-clients", description = "Proceed even if clients have to wait for a host.")
                     boolean interruptsClients,
             @Mixin ClusterOptions options) {
-        if (finalizes == (file != null)) {
-            throw new DeployException("upgrade needs either PACKAGE.deb or --finalize");
-        }
-        if (file == null) {
+        if (finalizes) {
+            if (file != null) {
+                throw new DeployException("give either PACKAGE.deb or --finalize");
+            }
             out.println("nothing to do: an S3 gateway of this release finalizes the upgrade when it starts");
             return;
         }
         Duration patience = ConfigValueParser.span("--wait", wait);
-        // The upgrade replaces this program's Java runtime, and the helper that starts processes by default would then
-        // refuse this JVM's version.
-        System.setProperty("jdk.lang.Process.launchMechanism", "FORK");
-        DebianPackage release = DebianPackage.of(file, local);
-        // The upgrade replaces this program's jars. A search for a missing resource opens all of them now, so that
-        // classes can still be loaded afterwards.
-        ClassLoader.getSystemResource("io/spirula/none");
+        Optional<DebianPackage> release = Optional.ofNullable(file).map(DebianPackage::of);
         on(options, deployment -> {
-            new RollingUpgrade(deployment, patience, interruptsClients).run(release);
+            RollingUpgrade upgrade = new RollingUpgrade(deployment, patience, interruptsClients);
+            release.ifPresent(upgrade::install);
+            upgrade.follow();
             return 0;
         });
     }
@@ -358,19 +356,11 @@ public final class Spirula {
         return on(conf, deployment -> {
             StatusAndDoctorCommands overview = new StatusAndDoctorCommands(deployment, out);
             if (isHere || !isNamed && !Files.exists(conf)) {
-                return overview.doctor(Map.of("this host", local));
+                return overview.doctorHere();
             }
-            Map<String, Host> hosts = new TreeMap<>();
-            deployment
-                    .inventory()
-                    .forEach((name, address) ->
-                            hosts.put(name, deployment.hosts().apply(address)));
             int code = 0;
             if (disk == null) {
-                code = Math.max(overview.doctor(hosts), overview.ports());
-                deployment
-                        .onlyServers()
-                        .forEach(name -> out.println(name + ": not examined; run 'spirula doctor --here' there"));
+                code = Math.max(overview.doctor(), overview.ports());
                 overview.centralOptions();
             }
             return Math.max(Math.max(code, ClusterComparison.print(deployment)), printProtection(deployment));
@@ -382,25 +372,5 @@ public final class Spirula {
                 .warnings()
                 .forEach(text -> of.out().println("warning: " + text));
         return new EncryptionDiagnosis(of).print();
-    }
-
-    /** The options that choose an OSD's layout. Their names are those of ceph-volume. */
-    static final class LayoutOptions {
-        @Option(names = "--raw", description = "Store the data on the disk without a file system. Needs --block.db.")
-        boolean isRaw;
-
-        @Option(names = "--dmcrypt", description = "Encrypt the disks with LUKS2. The monitors keep the keys.")
-        boolean isEncrypted;
-
-        @Option(
-                names = {"--block.db", "--db-devices"},
-                paramLabel = "DEVICE|DIR",
-                description = "A faster disk or a directory for the journal and the database. OSDs can share it.")
-        @Nullable
-        String database;
-
-        OsdLayout with(String data) {
-            return new OsdLayout(data, isRaw, database);
-        }
     }
 }

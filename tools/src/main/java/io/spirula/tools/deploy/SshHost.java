@@ -1,51 +1,34 @@
 package io.spirula.tools.deploy;
 
+import io.spirula.common.format.ShellWords;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/**
- * A host that is reached by ssh, or this host. Scripts are sent to the shell's standard input, so that keys in them do
- * not appear in the list of processes.
- */
-record SshHost(List<String> prefix) implements Host {
+/** A host on which the package's scripts run as root: through ssh, or directly if it is this one. */
+record SshHost(String address) {
+    private static final String SCRIPTS = "/usr/libexec/spirula/";
+
+    /** The code with which ssh ends if there is no connection. */
+    private static final int UNREACHABLE = 255;
+
+    private static final int NOT_FOUND = 127;
     private static final String SSH =
             "ssh -o BatchMode=yes -o ConnectTimeout=10 -o ServerAliveInterval=5 -o ServerAliveCountMax=3";
 
-    /** The time for one script. The longest ones create a file system or install the package. */
+    /** The time for one script. The longest one installs the package. */
     private static final Duration DEADLINE = Duration.ofMinutes(30);
 
-    /** The commands in /usr/bin may be those of Ceph's package ceph-common. */
-    private static final String OWN_COMMANDS_FIRST = "PATH=/usr/lib/spirula/bin:$PATH\n";
-
-    /** Returns the host on which this program runs. */
-    static Host local() {
-        return new SshHost(List.of());
-    }
-
-    /**
-     * Returns the host at an address. If the address belongs to the local host, scripts run directly instead of through
-     * ssh.
-     */
-    static Host at(String address) {
-        if (isHere(address)) {
-            return local();
-        }
-        List<String> prefix = new ArrayList<>(List.of(SSH.split(" ")));
-        prefix.add("root@" + address);
-        return new SshHost(prefix);
-    }
-
-    private static boolean isHere(String address) {
+    private boolean isHere() {
         try {
             return NetworkInterface.getByInetAddress(InetAddress.getByName(address)) != null;
         } catch (IOException e) {
@@ -53,51 +36,60 @@ record SshHost(List<String> prefix) implements Host {
         }
     }
 
-    @Override
-    public ScriptResult run(String script) {
-        // The shell reads all of { ... } before it runs it. So no command reads the rest of the script from the
-        // standard input, and nothing runs if the connection breaks in the middle.
-        byte[] group = ("{\n" + OWN_COMMANDS_FIRST + script + "\n}\n").getBytes(StandardCharsets.UTF_8);
-        return run(List.of("sh", "-s"), in -> in.write(group));
+    /**
+     * Runs a script, and returns its output.
+     *
+     * @param input the standard input, which unlike the arguments may be secret
+     * @param withoutSsh what the operator can do if the host does not answer
+     */
+    String run(InputStream input, String withoutSsh, String script, String... arguments) {
+        String line = Stream.concat(Stream.of(SCRIPTS + script), Stream.of(arguments))
+                .map(ShellWords::quoted)
+                .collect(Collectors.joining(" "));
+        Stream<String> shell = isHere() ? Stream.of("sh", "-c") : Stream.of((SSH + " root@" + address).split(" "));
+        Result result = execute(Stream.concat(shell, Stream.of(line)).toList(), input);
+        return switch (result.code) {
+            case 0 -> result.out;
+            case UNREACHABLE ->
+                throw new DeployException(
+                        "root@" + address + " does not answer ssh: " + result.error + "\n" + withoutSsh);
+            case NOT_FOUND -> throw new DeployException(address + " lacks this release's package: install it there");
+            default -> throw new DeployException(address + ": " + result.error);
+        };
     }
 
-    @Override
-    public ScriptResult copy(Path file, String target) {
-        return run(List.of("dd", "status=none", "of=" + target), in -> Files.copy(file, in));
-    }
+    /** The end of a program. Its texts have no white space at the end. */
+    record Result(int code, String out, String error) {}
 
-    private interface StdinWriter {
-        void write(OutputStream in) throws IOException;
-    }
-
-    private ScriptResult run(List<String> words, StdinWriter input) {
-        List<String> command = new ArrayList<>(prefix);
-        command.addAll(words);
+    /** Runs a program of this host. */
+    static Result execute(List<String> command, InputStream input) {
         try {
             Process process = new ProcessBuilder(command).start();
-            CompletableFuture<String> error = CompletableFuture.supplyAsync(() -> read(process.getErrorStream()));
-            CompletableFuture<String> out = CompletableFuture.supplyAsync(() -> read(process.getInputStream()));
+            CompletableFuture<String> error =
+                    CompletableFuture.supplyAsync(() -> read(process.getErrorStream()), Thread::startVirtualThread);
+            CompletableFuture<String> out =
+                    CompletableFuture.supplyAsync(() -> read(process.getInputStream()), Thread::startVirtualThread);
             try (OutputStream in = process.getOutputStream()) {
-                input.write(in);
+                input.transferTo(in);
             } catch (IOException e) {
                 // The command ended before it read everything. Its exit code and output tell why.
             }
             if (!process.waitFor(DEADLINE)) {
                 process.descendants().forEach(ProcessHandle::destroy);
                 process.destroy();
-                throw new DeployException("a step has not ended within " + DEADLINE.toMinutes()
-                        + " minutes: look for a hanging disk on its host, and run the same command again");
+                throw new DeployException(
+                        "a step has not ended within " + DEADLINE.toMinutes() + " minutes: run the same command again");
             }
-            return new ScriptResult(process.exitValue(), out.join(), error.join());
+            return new Result(process.exitValue(), out.join(), error.join());
         } catch (IOException e) {
-            throw new DeployException("can't run " + command.getFirst() + ": " + e.getMessage());
+            return new Result(UNREACHABLE, "", "can't run " + command.getFirst() + ": " + e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new DeployException("interrupted; run the same command again to complete it");
         }
     }
 
-    private static String read(java.io.InputStream in) {
+    private static String read(InputStream in) {
         try {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8).stripTrailing();
         } catch (IOException e) {

@@ -3,85 +3,163 @@ package io.spirula.tools.deploy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.config.OptionSupportCheck;
 import io.spirula.common.value.HostPort;
+import io.spirula.host.HostDiagnosis;
+import io.spirula.host.InstalledRelease;
+import io.spirula.mgr.plan.HostRecord;
+import io.spirula.mgr.plan.HostReport;
+import io.spirula.mgr.plan.Overview;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The subcommands {@code spirula status} and {@code spirula doctor}, which report on the cluster and its hosts without
- * changing anything.
+ * The subcommands {@code spirula status}, {@code devices} and {@code doctor}, which report on the cluster and its hosts
+ * without changing anything.
  */
 record StatusAndDoctorCommands(Deployment deployment, PrintStream out) {
     private static final int CONNECT_MILLIS = 3000;
 
+    /** A report may have waited in a queue, so only a larger difference of clocks is certain. */
+    private static final long SKEW_MILLIS = 1000;
+
+    private static final Duration SCAN = Duration.ofMinutes(2);
+
     /** Prints a line for each host, and the cluster's health. Returns the exit code: 0 if nothing is wrong. */
     int status() {
-        deployment.requireInventory("status", "run 'ceph status', 'ceph osd tree' and 'spirula devices'");
-        List<String> monitors = deployment.monitors();
-        boolean allAnswer = true;
-        for (Map.Entry<String, String> host : deployment.inventory().entrySet()) {
-            Host.ScriptResult version =
-                    deployment.hosts().apply(host.getValue()).run(HostScript.DESCRIBE_INSTALLATION.with());
-            allAnswer &= version.isOk();
-            List<String> daemons = new ArrayList<>();
-            if (monitors.contains(host.getKey())) {
-                daemons.add("mon." + host.getKey());
-            }
-            deployment.osdsOf(host.getKey()).forEach(osd -> daemons.add("osd." + osd));
-            if (deployment.hasMds(host.getKey())) {
-                daemons.add("mds." + Deployment.mdsName(host.getKey()));
-            }
+        Overview overview = deployment.completeOverview();
+        Map<String, String> separate = deployment.values(Deployment.SEPARATE_HOSTS);
+        if (overview.hosts().isEmpty() && separate.isEmpty()) {
+            throw new DeployException("this cluster has no server: run 'ceph status' and 'ceph osd tree'");
+        }
+        for (Overview.Host host : overview.hosts()) {
             out.printf(
                     "%-16s %-24s %-20s %s%n",
-                    host.getKey(),
-                    host.getValue(),
-                    version.isOk()
-                            ? describe(InstalledPackage.of(host.getKey(), version.out(), List.of()))
-                            : "does not answer",
-                    String.join(" ", daemons));
+                    host.name(), host.record().address(), describe(host), String.join(" ", host.daemons()));
         }
-        deployment
-                .onlyServers()
-                .forEach(name -> out.printf("%-16s runs 'spirula server'; see 'ceph osd tree'%n", name));
-        JsonNode status = deployment.cluster().run("status");
-        out.println(status.path("health").path("status").asText());
-        String problem = RedundancyCheck.problem(deployment.cluster());
-        if (problem != null) {
-            out.println(problem);
+        separate.forEach((name, address) ->
+                out.printf("%-16s %-24s has separate daemons: run 'spirula adopt'%n", name, address));
+        overview.removals().forEach((osd, progress) -> out.println("removing osd." + osd + ": " + progress));
+        if (!overview.upgradeProgress().waitsFor().isEmpty()) {
+            out.println("upgrading: " + overview.upgradeProgress().waitsFor());
         }
-        return allAnswer && problem == null ? 0 : 1;
+        out.println(deployment.cluster().run("health").path("status").asText());
+        if (!overview.unhealthy().isEmpty()) {
+            out.println(overview.unhealthy());
+        }
+        return overview.hosts().stream().allMatch(host -> host.report() != null)
+                        && overview.unhealthy().isEmpty()
+                ? 0
+                : 1;
     }
 
-    private static String describe(InstalledPackage installed) {
-        return installed.version() + (installed.isComplete() ? "" : " (incomplete)");
+    private static String describe(Overview.Host host) {
+        HostReport report = host.report();
+        String version = report == null
+                ? host.running().isEmpty() ? "does not answer" : "does not report"
+                : HostReport.Release.version(report.release().running())
+                        + (report.release().installed().equals(report.release().running())
+                                ? ""
+                                : " ("
+                                        + HostReport.Release.version(
+                                                report.release().installed()) + " installed)");
+        return version
+                + (host.maintenance() != null
+                        ? " (maintenance)"
+                        : host.record().state() == HostRecord.State.SERVING ? "" : " (draining)");
     }
 
-    /** Examines hosts and prints what is missing or dangerous. Returns the exit code: 0 if nothing is dangerous. */
-    int doctor(Map<String, Host> hosts) {
-        boolean isFine = true;
-        for (Map.Entry<String, Host> host : new TreeMap<>(hosts).entrySet()) {
-            long before = System.currentTimeMillis();
-            Host.ScriptResult facts = host.getValue().run(HostScript.COLLECT_FACTS.with());
-            HostDiagnosis.ScriptRunInterval span =
-                    new HostDiagnosis.ScriptRunInterval(before / 1000.0, System.currentTimeMillis() / 1000.0);
-            List<HostDiagnosis.Finding> findings = facts.isOk()
-                    ? HostDiagnosis.findings(facts.out(), span)
-                    : List.of(new HostDiagnosis.Finding(true, "does not answer: " + facts.error()));
-            findings.forEach(
-                    f -> out.println(host.getKey() + ": " + (f.isDangerous() ? "DANGER: " : "warning: ") + f.text()));
-            if (findings.isEmpty()) {
-                out.println(host.getKey() + ": fine");
+    /** Has a server examine its host, or with {@code *} all of them, and returns these hosts. */
+    private List<Overview.Host> scan(String name) {
+        deployment.completeOverview();
+        deployment.order("orch host rescan", "hostname", name);
+        Predicate<Overview.Host> isAsked =
+                host -> name.equals("*") || host.name().equals(name);
+        try {
+            deployment.await(
+                    "the servers have examined their hosts",
+                    SCAN,
+                    () -> deployment.overview().hosts().stream()
+                            .filter(isAsked.and(host -> host.report() != null
+                                    && host.report().scan().number()
+                                            < host.record().scans()))
+                            .map(host -> host.name() + " has not; a disk may hang there")
+                            .findFirst()
+                            .orElse(null));
+        } catch (DeployException e) {
+            out.println("warning: " + e.getMessage());
+        }
+        return deployment.overview().hosts().stream().filter(isAsked).toList();
+    }
+
+    /** Prints the disks of a host, or with null of all hosts. Returns the exit code: 1 if a server does not answer. */
+    int devices(@Nullable String only) {
+        List<Overview.Host> hosts = scan(Objects.requireNonNullElse(only, "*"));
+        if (hosts.isEmpty()) {
+            throw new DeployException("this cluster has no server: run 'ceph device ls'");
+        }
+        Map<String, Object> arguments =
+                only == null ? Map.of("format", "plain") : Map.of("format", "plain", "hostname", List.of(only));
+        out.print(deployment.ask("orch device ls", arguments).asText());
+        hosts.stream()
+                .filter(host ->
+                        host.report() == null || !host.report().abilities().hasHelper())
+                .forEach(host -> out.println(host.name()
+                        + (host.report() == null ? " does not answer" : " does not run the package's service")
+                        + ", so only the disks of its OSDs are listed."));
+        return hosts.stream().allMatch(host -> host.report() != null) ? 0 : 1;
+    }
+
+    /** Prints what is missing or dangerous on each host. Returns the exit code: 0 if nothing is dangerous. */
+    int doctor() {
+        int code = 0;
+        for (Overview.Host host : scan("*")) {
+            List<HostReport.Finding> findings = new ArrayList<>(
+                    host.report() == null
+                            ? List.of(new HostReport.Finding(true, "its server does not answer"))
+                            : host.report().scan().findings());
+            if (Math.abs(host.clockAheadMillis()) > SKEW_MILLIS) {
+                findings.add(new HostReport.Finding(
+                        true,
+                        "the clock differs by " + Math.abs(host.clockAheadMillis()) / 1000
+                                + " s from the manager's: monitors need equal clocks"));
             }
-            isFine &= findings.stream().noneMatch(HostDiagnosis.Finding::isDangerous);
+            if (host.report() != null && !host.report().abilities().hasHelper()) {
+                findings.add(new HostReport.Finding(
+                        false, "its system was not examined: run 'spirula doctor --here' there"));
+            }
+            code = Math.max(code, print(host.name(), findings));
         }
-        return isFine ? 0 : 1;
+        return code;
+    }
+
+    /** Examines this host without its server. */
+    int doctorHere() {
+        Path script = InstalledRelease.HOME.resolve("share/system/usr/libexec/spirula/examine-host.sh");
+        SshHost.Result facts = SshHost.execute(List.of("sh", script.toString()), InputStream.nullInputStream());
+        if (facts.code() != 0) {
+            throw new DeployException("can't examine this host: " + facts.error());
+        }
+        return print("this host", HostDiagnosis.findings(facts.out().lines().toList()));
+    }
+
+    private int print(String host, List<HostReport.Finding> findings) {
+        findings.forEach(finding -> out.println(host + ": " + finding));
+        if (findings.isEmpty()) {
+            out.println(host + ": fine");
+        }
+        return findings.stream().anyMatch(HostReport.Finding::isDangerous) ? 1 : 0;
     }
 
     /**
@@ -125,7 +203,7 @@ record StatusAndDoctorCommands(Deployment deployment, PrintStream out) {
             socket.connect(new InetSocketAddress(at.host(), at.port()), CONNECT_MILLIS);
         } catch (IOException e) {
             closed.add(daemon + " can't be reached at " + address + ": is it stopped, or behind a firewall?"
-                    + " Monitors use port 3300, OSDs the ports 6800 to 7300");
+                    + " See 'Ports' in docs/operate/server.md");
         }
     }
 }

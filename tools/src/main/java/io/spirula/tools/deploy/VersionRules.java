@@ -1,12 +1,14 @@
 package io.spirula.tools.deploy;
 
 import io.spirula.common.env.LogRateLimiter;
+import io.spirula.mgr.plan.HostReport;
+import io.spirula.osd.store.rocks.RocksExtentStoreFactory;
 import java.lang.module.ModuleDescriptor.Version;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -17,9 +19,11 @@ import java.util.stream.Stream;
  * Decides which versions may meet in a cluster. The program that runs an upgrade is usually older than the package, so
  * the limits come from the packages' control fields.
  */
-record VersionRules(Deployment deployment) {
+final class VersionRules {
     private static final int NAMES_SHOWN = 5;
     private static final Pattern VERSION = Pattern.compile("\\d{1,9}(\\.\\d{1,9}){0,3}([-~][A-Za-z0-9.]{1,40}){0,3}");
+
+    private VersionRules() {}
 
     /**
      * Parses a version in Maven's or Debian's spelling. A version such as {@code 0.2.0~rc1} precedes its release. A
@@ -36,23 +40,25 @@ record VersionRules(Deployment deployment) {
     }
 
     /**
-     * Checks that a package can be installed host by host. If that is a downgrade, stores its limit in the cluster,
-     * because the newer version's data stays when its package is gone, and lets the hosts' dpkg accept the package.
+     * Checks that the hosts can restart into a package one after the other.
      *
-     * @throws DeployException if the package cannot work with a host, a running daemon or the cluster's data
+     * @param hosts what the servers run, by the names of their hosts
+     * @param earlierLimit the result of this method at the last downgrade, because that version's data stays
+     * @return for a downgrade, the oldest version that reads the cluster's data
+     * @throws DeployException if the package cannot work with a host or the cluster's data
      */
-    void admit(DebianPackage release, Map<String, InstalledPackage> hosts) {
+    static Optional<Version> admit(
+            DebianPackage release, Map<String, HostReport.Release> hosts, Optional<String> earlierLimit) {
         Version target = release.version();
+        if (!release.formats().contains(Integer.valueOf(RocksExtentStoreFactory.FORMAT))) {
+            throw refusal(
+                    "version " + target + " can't open the OSDs' stores",
+                    "see 'Going back' in docs/operate/upgrade.md");
+        }
         SortedMap<Version, List<String>> present = new TreeMap<>();
-        hosts.forEach((name, installed) -> present.computeIfAbsent(installed.version(), _ -> new ArrayList<>())
+        hosts.forEach((name, programs) -> present.computeIfAbsent(
+                        parse(HostReport.Release.version(programs.running()), name), _ -> new ArrayList<>())
                 .add(name));
-        RunningVersions.ofAll(deployment).forEach((version, daemons) -> {
-            if (present.putIfAbsent(version, daemons) == null && version.compareTo(target) > 0) {
-                throw refusal(
-                        "no host has the package of the newer version " + describe(version, daemons),
-                        "stop those daemons, or upgrade to their version");
-            }
-        });
         Version oldest = present.firstKey();
         if (!oldest.equals(target) && oldest.compareTo(release.upgradesFrom()) < 0) {
             throw refusal(
@@ -66,63 +72,20 @@ record VersionRules(Deployment deployment) {
                     "an upgrade is unfinished, with the versions " + describe(present),
                     "bring all to one of these versions before " + target);
         }
-        if (target.compareTo(present.lastKey()) < 0) {
-            Version current = present.lastKey();
-            admitDowngrade(target, current, hosts.values());
-            String script = HostScript.ADMIT_DOWNGRADE.with(target.toString());
-            hosts.keySet().forEach(name -> deployment.run(deployment.host(name), name, "accept " + target, script));
+        if (target.compareTo(present.lastKey()) >= 0) {
+            return Optional.empty();
         }
-    }
-
-    private void admitDowngrade(Version target, Version current, Collection<InstalledPackage> installed) {
         Version limit = Stream.concat(
-                        installed.stream().map(InstalledPackage::downgradesTo),
-                        deployment.downgradeLimit().map(text -> parse(text, "the cluster's downgrade limit")).stream())
+                        hosts.values().stream().map(HostReport.Release::downgradesTo), earlierLimit.stream())
+                .map(text -> parse(text, "the cluster's downgrade limit"))
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
         if (target.compareTo(limit) < 0) {
             throw refusal(
-                    "version " + target + " can't read the data that version " + current + " has written",
+                    "version " + target + " can't read the data that version " + present.lastKey() + " has written",
                     "this cluster can go back to " + limit + " at most");
         }
-        deployment.limitDowngrades(limit.toString());
-    }
-
-    /**
-     * Checks that a joining host has a version that a monitor runs. No other host is asked, because the new one may
-     * replace a host that is lost.
-     *
-     * @throws DeployException if the host has another version or an incomplete package
-     */
-    void admitHost(String name, Host host) {
-        String description =
-                deployment.run(host, name, "read the package's version", HostScript.DESCRIBE_INSTALLATION.with());
-        InstalledPackage installed = InstalledPackage.of(name, description, List.of());
-        if (!installed.isComplete()) {
-            throw refusal("the package on " + name + " is not completely installed", "install it again");
-        }
-        SortedMap<Version, List<String>> monitors = RunningVersions.ofMonitors(deployment);
-        if (!monitors.isEmpty() && !monitors.containsKey(installed.version())) {
-            throw refusal(
-                    name + " has version " + installed.version() + " and the cluster has " + describe(monitors),
-                    "install " + monitors.lastKey() + " there");
-        }
-    }
-
-    /** Prints the daemons that an upgrade has not reached, because no package of a host has restarted them. */
-    void reportOthersThan(Version target) {
-        try {
-            SortedMap<Version, List<String>> others = RunningVersions.ofAll(deployment);
-            others.remove(target);
-            if (!others.isEmpty()) {
-                deployment
-                        .out()
-                        .println("some daemons still report version " + describe(others)
-                                + ": upgrade and restart those that you have started yourself");
-            }
-        } catch (DeployException e) {
-            deployment.out().println("the daemons' versions are unknown: " + e.getMessage());
-        }
+        return Optional.of(limit);
     }
 
     private static String describe(SortedMap<Version, List<String>> owners) {

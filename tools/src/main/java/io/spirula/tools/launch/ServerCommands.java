@@ -19,6 +19,7 @@ import io.spirula.common.types.EntityType;
 import io.spirula.common.value.Sizes;
 import io.spirula.host.ClusterRecovery;
 import io.spirula.host.HostSecrets;
+import io.spirula.host.InstalledRelease;
 import io.spirula.host.JoinToken;
 import io.spirula.host.LayoutChange;
 import io.spirula.host.Server;
@@ -30,9 +31,9 @@ import io.spirula.host.disk.DiskSet;
 import io.spirula.host.peer.ClusterSecret;
 import io.spirula.host.peer.Peer;
 import io.spirula.host.peer.PeerOptions;
-import io.spirula.host.plan.Layout;
 import io.spirula.librados.RadosEnvironment;
 import io.spirula.librados.RadosException;
+import io.spirula.mgr.plan.Layout;
 import io.spirula.rgw.daemon.RootKey;
 import io.spirula.rgw.migration.PoolMigration;
 import io.spirula.rgw.storage.User;
@@ -47,6 +48,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.Stack;
 import java.util.TreeMap;
@@ -61,6 +63,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** The subcommands of {@code spirula} for machines that run all their daemons in one process. */
 public final class ServerCommands {
@@ -147,6 +150,17 @@ public final class ServerCommands {
         List<Path> directories = new ArrayList<>();
 
         @Option(
+                names = "--home",
+                description = "Keep only a monitor in the one DIR, and get OSDs from 'spirula add-osd'.")
+        boolean isHome;
+
+        @Option(names = "--process-per-disk", description = "Run each OSD in a process of its own.")
+        boolean hasProcessPerDisk;
+
+        @Spec
+        private @Nullable CommandSpec spec;
+
+        @Option(
                 names = "--join",
                 paramLabel = "TOKEN",
                 description = "Join a cluster; see 'spirula token'. Also read from SPIRULA_JOIN_TOKEN.")
@@ -178,7 +192,7 @@ public final class ServerCommands {
         @Option(
                 names = "--probe-port",
                 paramLabel = "PORT",
-                description = "The port for /livez, /readyz and the peers (default: 7490 with --peers, else none).")
+                description = "The port for the probes and the peers (default: 7490 with --peers, else none).")
         @Nullable
         Integer probePort;
 
@@ -283,7 +297,16 @@ public final class ServerCommands {
             }
             IdleMemoryRelease.start(2 * directories.size() + 1);
             AesGcm.expectBulkData();
-            return launch(options.conf(), isVerbose, (process, log) -> Server.run(process, options, log, System.out));
+            return launch(options.conf(), isVerbose, (process, log) -> {
+                if (Server.run(process, options, log, System.out)) {
+                    System.out.flush();
+                    InstalledRelease.execute(Objects.requireNonNull(spec)
+                            .root()
+                            .commandLine()
+                            .getParseResult()
+                            .originalArgs());
+                }
+            });
         }
 
         /** Returns the gateway's options. Without a gateway, those for the wrapping key and the console remain. */
@@ -363,8 +386,22 @@ public final class ServerCommands {
             String endpoints = frontends == null
                     ? file.frontends(port, peerName, !lacksGateway)
                     : port == null ? frontends : "port=" + port + " " + frontends;
+            if (isHome
+                    && (directories.size() > 1
+                            || peers != null
+                            || layout != null
+                            || consolePort != null
+                            || !lacksGateway)) {
+                throw new ConfigException(
+                        "--home needs one directory and --no-gateway, and excludes --peers, --layout and --console-port");
+            }
             return new ServerOptions(
                     directories,
+                    isHome,
+                    Optional.ofNullable(environment.get("SPIRULA_HELPER"))
+                            .map(Path::of)
+                            .orElse(null),
+                    hasProcessPerDisk,
                     endpoints,
                     consolePort != null ? consolePort : file.consolePort(),
                     monitorPort,
@@ -389,8 +426,10 @@ public final class ServerCommands {
     public static final class Token implements Runnable {
         @Parameters(
                 paramLabel = "DIR",
-                description = "A disk of the running server, or another directory with a ceph.conf.")
-        Path directory = Path.of("");
+                arity = "0..1",
+                description =
+                        "A disk of the running server, or another directory with a ceph.conf (default: /etc/ceph).")
+        Path directory = Path.of("/etc/ceph");
 
         @Option(names = "--valid", paramLabel = "TIME", description = "How long it works, such as 10m (default: 1h).")
         String validity = "1h";

@@ -1,6 +1,6 @@
 package io.spirula.tools.rbd;
 
-import io.spirula.host.plan.ClusterCommand;
+import io.spirula.mgr.plan.ClusterCommand;
 import io.spirula.rbd.internal.ImageSpec;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;

@@ -1,9 +1,9 @@
 package io.spirula.tools.vstart;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.spirula.host.plan.ClusterCommand;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
+import io.spirula.mgr.plan.ClusterCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -26,14 +26,4 @@ class GatewayKeyDiagnosisTest {
                 .contains("ceph auth caps client.rgw.a mon 'profile rgw'");
         assertThat(warnings(EntityAuth.RGW_CAPS)).isEmpty();
     }
-
-    @Test
-    void aGatewayThatSharesItsUnixUserIsNamed() {
-        String facts = "shared-user ceph-radosgw@rgw.a\nconf [client]\nconf rgw trust forwarded https = true\n";
-        assertThat(HostDiagnosis.findings(facts, new HostDiagnosis.ScriptRunInterval(0, 0)))
-                .noneMatch(HostDiagnosis.Finding::isDangerous)
-                .singleElement()
-                .asString()
-                .contains("ceph-radosgw@rgw.a");
-    }
 }

@@ -11,6 +11,8 @@ import java.util.regex.Pattern;
  * with their answers.
  */
 public final class UnsupportedFeatureCommands {
+    public static final String NO_ORCHESTRATOR = "No orchestrator configured (try `ceph orch set backend`)";
+
     private static final Pattern ARGUMENT = Pattern.compile("\\{(\\w+)}");
 
     private UnsupportedFeatureCommands() {}
@@ -37,9 +39,7 @@ public final class UnsupportedFeatureCommands {
             case "refused" -> call -> CommandHandlerResult.refused(Errno.EPERM, filled(detail, call));
             case "unsupported" -> call -> CommandHandlerResult.refused(Errno.EOPNOTSUPP, detail);
             case "module" -> call -> notEnabled(detail, call);
-            case "orchestrator" ->
-                call -> CommandHandlerResult.refused(
-                        Errno.ENOENT, "No orchestrator configured (try `ceph orch set backend`)");
+            case "orchestrator" -> call -> CommandHandlerResult.refused(Errno.ENOENT, NO_ORCHESTRATOR);
             case "backend" -> UnsupportedFeatureCommands::setBackend;
             case "obsolete" ->
                 call -> CommandHandlerResult.refused(

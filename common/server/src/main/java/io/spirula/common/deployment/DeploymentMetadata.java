@@ -25,6 +25,9 @@ public final class DeploymentMetadata {
     /** The directories of a server's disks, separated by commas. */
     public static final String DISKS = "deployment_disks";
 
+    /** The value {@code true}, if a server's only directory is a home, as after {@code spirula bootstrap}. */
+    public static final String HAS_HOME = "deployment_home";
+
     /** The value {@code true}, if a server finds the others through {@code --peers}. */
     public static final String HAS_PEERS = "deployment_peers";
 

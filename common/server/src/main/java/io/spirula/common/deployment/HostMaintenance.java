@@ -1,5 +1,6 @@
 package io.spirula.common.deployment;
 
+import io.spirula.common.mgrlink.MonitorStateSnapshot;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -7,21 +8,23 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The record of a host in maintenance. {@code spirula maintenance} keeps it in the config-key store, servers stop and
- * start their daemons by it, and the monitors name the host in the cluster's health.
+ * The record of a host in maintenance. The manager keeps it in the config-key store, servers stop and start their
+ * daemons by it, and the monitors name the host in the cluster's health.
  *
- * @param ownsFlag whether the command has set the host's flag noout, and so has to clear it
+ * @param ownsFlag whether the manager has set the host's flag noout, and so has to clear it
  * @param daemons the names of the daemons that ran before, such as {@code osd.1}, which have to return
  */
 public record HostMaintenance(Phase phase, boolean ownsFlag, List<String> daemons) {
-    /** The start of the records' keys, which end with the host's name. Servers follow all keys below "server/". */
-    public static final String KEYS = "server/maintenance/";
+    public static final String RECORDS = "maintenance/";
+
+    /** The start of the records' keys, which end with the host's name. */
+    public static final String KEYS = MonitorStateSnapshot.HOSTS_PREFIX + RECORDS;
 
     private static final String NOOUT = "noout";
 
     /** The phases, in their order. */
     public enum Phase {
-        /** The checks have not ended. The daemons run, but the checks for other hosts count them as stopped. */
+        /** An interrupted command of release 0.2 has left the record. The daemons run. */
         REQUESTED,
         /** The daemons must not run. */
         ENTERED,

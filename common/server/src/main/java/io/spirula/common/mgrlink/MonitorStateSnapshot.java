@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * @param leader the leader's rank; -1 while there is no quorum
  * @param mgrMap the manager map with its standbys
  * @param health the health at the monitor's last tick
- * @param store the values of the config-key store whose keys begin with {@link #STORE_PREFIX}
+ * @param store the values of the config-key store whose keys begin with one of {@link #STORE_PREFIXES}
  * @param options the entries of the central configuration
  * @param keys the keys of all clients and daemons
  * @param serviceSecrets the secrets with which the manager checks tickets
@@ -51,6 +51,12 @@ public record MonitorStateSnapshot(
         Map<String, ReportedDaemonConfigs.ReportedConfig> monitorConfigs) {
     /** The prefix of the config-key entries that belong to the manager's modules. */
     public static final String STORE_PREFIX = "mgr/";
+
+    /** The prefix of the config-key entries that say what the hosts should run. Servers subscribe to them. */
+    public static final String HOSTS_PREFIX = "server/";
+
+    /** The prefixes of all config-key entries that the manager reads and writes. */
+    public static final List<String> STORE_PREFIXES = List.of(STORE_PREFIX, HOSTS_PREFIX);
 
     /** The prefix of the config-key entries with the former OSD caps of keys that could change rbd images. */
     public static final String REVOKED_CAPS_PREFIX = STORE_PREFIX + "rbd_support/revoked_caps/";

@@ -5,7 +5,7 @@ import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.mon.store.StoreFailure;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * Keeps one daemon running, and restarts it after each failure with a growing delay. The daemon's threads are in a
  * thread group with its name, from which the log takes that name.
  */
-public final class Supervisor {
+public final class Supervisor implements RestartableDaemon {
     private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
     private static final Duration USUAL_DELAY_MAX = Duration.ofSeconds(30);
     private static final Duration STABLE_RUN = Duration.ofHours(1);
@@ -28,7 +28,9 @@ public final class Supervisor {
     private final Supplier<HostedDaemon> owners;
     private final HostedDaemon.Main main;
     private final Thread thread;
-    private final CountDownLatch stopRequest = new CountDownLatch(1);
+    private final Semaphore wakes = new Semaphore(0);
+    private volatile boolean isStopped;
+    private volatile boolean isRestartDue;
     private final AtomicInteger failures = new AtomicInteger();
     private int failuresAfterJoining;
     private boolean mayHaveLeftBuffers;
@@ -71,9 +73,9 @@ public final class Supervisor {
     private void run() {
         try {
             Duration delay = Duration.ZERO;
-            while (!stopRequest.await(delay.toSeconds(), TimeUnit.SECONDS)) {
+            while (pause(delay)) {
                 delay = runOnce();
-                if (mayHaveLeftBuffers && !stopRequest.await(COLLECTION_DELAY.toSeconds(), TimeUnit.SECONDS)) {
+                if (mayHaveLeftBuffers && pause(COLLECTION_DELAY)) {
                     System.gc(); // Returns the pooled buffers of the failed daemon, which the others need.
                     delay = delay.minus(COLLECTION_DELAY);
                 }
@@ -83,12 +85,28 @@ public final class Supervisor {
         }
     }
 
+    /** Waits unless a restart is due. Returns false if the daemon is to end. */
+    private boolean pause(Duration time) throws InterruptedException {
+        wakes.drainPermits();
+        if (!isStopped && !isRestartDue) {
+            var _ = wakes.tryAcquire(time.toSeconds(), TimeUnit.SECONDS);
+        }
+        return !isStopped;
+    }
+
     /** Returns the delay before the next run. */
     private Duration runOnce() {
         HostedDaemon daemon = owners.get();
-        running = daemon;
+        synchronized (this) {
+            running = daemon;
+            if (isRestartDue) {
+                failures.set(0);
+                failuresAfterJoining = 0;
+                isRestartDue = false;
+            }
+        }
         long began = System.nanoTime();
-        RuntimeException why = stopRequest.getCount() == 0 ? null : daemon.run(main);
+        RuntimeException why = isStopped ? null : daemon.run(main);
         running = null;
         mayHaveLeftBuffers = why != null && daemon.hasMessengers();
         if (why == null) {
@@ -110,10 +128,7 @@ public final class Supervisor {
         if (daemon.hasJoined()) { // Only then does a failure disturb the cluster.
             seconds = Math.max(seconds, doubled(failuresAfterJoining++, daemon.longestDelay()));
         }
-        LOG.error(
-                "stopped: {}{}",
-                why.getMessage(),
-                stopRequest.getCount() == 0 ? "" : "; next start in " + seconds + " s");
+        LOG.error("stopped: {}{}", why.getMessage(), isStopped ? "" : "; next start in " + seconds + " s");
         return Duration.ofSeconds(seconds);
     }
 
@@ -147,14 +162,44 @@ public final class Supervisor {
         return failures.get() == 0 && (daemon == null || !daemon.hasJoined());
     }
 
+    @Override
+    public String name() {
+        return thread.getName();
+    }
+
+    @Override
+    public String problem() {
+        RuntimeException why = lastFailure;
+        HostedDaemon daemon = running;
+        return daemon != null && daemon.hasJoined()
+                ? ""
+                : why == null || failures.get() == 0 ? "it is starting" : String.valueOf(why.getMessage());
+    }
+
+    @Override
+    public synchronized void restart() {
+        isRestartDue = true;
+        interruptRun();
+    }
+
+    @Override
+    public boolean isRestarting() {
+        return !isStopped && (isRestartDue || isStarting());
+    }
+
+    private void interruptRun() {
+        wakes.release();
+        HostedDaemon run = running;
+        if (run != null) {
+            run.requestStop();
+        }
+    }
+
     /** Stops daemons at the same time. Returns false if one has not ended in time, as on a hanging disk. */
     public static boolean stop(List<Supervisor> daemons, Duration timeout) throws InterruptedException {
         for (Supervisor daemon : daemons) {
-            daemon.stopRequest.countDown();
-            HostedDaemon run = daemon.running;
-            if (run != null) {
-                run.requestStop();
-            }
+            daemon.isStopped = true;
+            daemon.interruptRun();
         }
         long deadline = System.nanoTime() + timeout.toNanos();
         boolean haveEnded = true;

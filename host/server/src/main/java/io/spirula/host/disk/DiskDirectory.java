@@ -11,7 +11,8 @@ import io.spirula.common.store.AtomicFile;
 import io.spirula.common.store.DirectoryFsync;
 import io.spirula.common.store.DirectoryTreeDeleter;
 import io.spirula.common.store.MountCheck;
-import io.spirula.host.plan.KnownDisk;
+import io.spirula.common.types.IpNetwork;
+import io.spirula.mgr.plan.KnownDisk;
 import io.spirula.mon.daemon.MonDaemon;
 import io.spirula.mon.store.EncryptedStore;
 import io.spirula.mon.store.KeyValueStore;
@@ -27,23 +28,28 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A directory that a server uses as a disk. It has the label, an OSD's directory, perhaps a monitor's, and the files
  * for clients. Every method that does I/O may hang with the disk, so each disk has threads of its own.
+ *
+ * <p>A server's home is such a directory without an OSD. It has the layout of Ceph's {@code /var/lib/ceph}.
  */
 public final class DiskDirectory {
     private static final String LABEL = "spirula.label";
     private static final String REMOVED = "spirula.removed";
     private static final String LOCK = "spirula.lock";
     private static final String REPLACE = "spirula.replace";
+    private static final String ADDRESSES = "spirula.addresses";
     private static final String CONF = "ceph.conf";
     private static final String KEYRING = "ceph.client.admin.keyring";
     private static final String STORE = "store.db";
@@ -56,17 +62,34 @@ public final class DiskDirectory {
     /**
      * The beginnings of the names that an empty disk may have: those of its file system, and of an unfinished claim.
      */
-    private static final List<String> IGNORED = List.of("lost+found", ".snap", ".zfs", LOCK, REPLACE, LABEL + ".");
+    private static final List<String> IGNORED =
+            List.of("lost+found", ".snap", ".zfs", LOCK, REPLACE, ADDRESSES, LABEL + ".");
 
     private static final Path MEMORY = Path.of("/dev/shm");
     private static final int FILE_BYTES_MAX = 64 << 10;
 
     private final Path path;
+
+    /** The name of the host if this is its home, and otherwise null. */
+    private volatile @Nullable String home;
+
     private @Nullable FileChannel lock;
     private volatile @Nullable Path keyringInMemory;
 
     public DiskDirectory(Path path) {
         this.path = path.toAbsolutePath();
+    }
+
+    /** Returns a directory that becomes the home of a host, unless it has a label already. */
+    public static DiskDirectory home(Path path, String host) {
+        DiskDirectory directory = new DiskDirectory(path);
+        directory.home = host;
+        return directory;
+    }
+
+    /** Returns whether this is a home, as of the last {@link #examine}. */
+    public boolean isHome() {
+        return home != null;
     }
 
     public Path path() {
@@ -78,7 +101,7 @@ public final class DiskDirectory {
     }
 
     public Path monitor() {
-        return path.resolve("mon");
+        return home == null ? path.resolve("mon") : path.resolve("mon/ceph-" + home);
     }
 
     public Path conf() {
@@ -92,18 +115,47 @@ public final class DiskDirectory {
         return path.resolve(REPLACE);
     }
 
+    /** Tells the directory's server where hosts are now, for a time in which no quorum can. */
+    public void announce(Map<String, String> addresses) throws IOException {
+        Path file = path.resolve(ADDRESSES);
+        write(
+                file,
+                addresses.entrySet().stream()
+                        .map(host -> host.getKey() + " " + host.getValue() + "\n")
+                        .collect(Collectors.joining()));
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--")); // Root may have written it.
+    }
+
+    /** Returns the addresses of {@link #announce} by the names of their hosts. */
+    public Map<String, String> announced() throws IOException {
+        return read(path.resolve(ADDRESSES))
+                .orElse("")
+                .lines()
+                .map(line -> line.split(" ", -1))
+                .filter(words -> words.length == 2 && IpNetwork.literal(words[1]) != null)
+                .collect(Collectors.toMap(words -> words[0], words -> words[1], (first, _) -> first));
+    }
+
+    public void forgetAnnounced() throws IOException {
+        if (Files.exists(path.resolve(ADDRESSES))) {
+            Files.delete(path.resolve(ADDRESSES));
+        }
+    }
+
     /** Looks at the directory, and changes nothing. */
     public DiskContents examine() {
         try {
             Optional<String> label = read(path.resolve(LABEL));
             if (label.isPresent()) {
-                return new DiskContents.Labeled(DiskLabel.decode(label.get()));
+                DiskLabel found = DiskLabel.decode(label.get());
+                home = found.isHome() ? found.membership().host() : null;
+                return new DiskContents.Labeled(found);
             }
             Optional<String> former = read(path.resolve(REMOVED));
             if (former.isPresent()) {
                 return new DiskContents.Removed(DiskLabel.decode(former.get()));
             }
-            List<String> names = names();
+            List<String> names = isHome() ? List.of() : names();
             if (!names.isEmpty()) {
                 return OWN_FILES.containsAll(names)
                         ? new DiskContents.Unusable("it has '" + names.getFirst() + "', but no label")
@@ -253,7 +305,8 @@ public final class DiskDirectory {
                         membership.fsid(), membership.monHost() + more, escaped(keyring.toString()), KEYRING));
     }
 
-    private static String escaped(String value) {
+    /** Returns a value as a ceph.conf needs it. */
+    public static String escaped(String value) {
         return value.replaceAll("[\\\\#;]", "\\\\$0");
     }
 
@@ -294,7 +347,7 @@ public final class DiskDirectory {
 
     /** Deletes the administrator's keyring, and what interrupted writes may have left of other keys. */
     public void deletePlainKeys() throws IOException {
-        DirectoryTreeDeleter.delete(path.resolve(PARTIAL_MONITOR));
+        DirectoryTreeDeleter.delete(monitor().resolveSibling(PARTIAL_MONITOR));
         try (DirectoryStream<Path> files = Files.newDirectoryStream(path, "{" + KEYRING + ",*.partial}")) {
             for (Path file : files) {
                 Files.delete(file);
@@ -332,22 +385,22 @@ public final class DiskDirectory {
     /** Creates a monitor's store in place of any earlier one. */
     public void createMonitor(MonMap map, Keyring keys, SealedText secrets) throws IOException {
         deleteMonitor();
-        Path partial = path.resolve(PARTIAL_MONITOR);
+        Path partial = monitor().resolveSibling(PARTIAL_MONITOR);
         try (KeyValueStore store =
                 EncryptedStore.create(partial.resolve(STORE), secrets.wrapping(), secrets.random())) {
             MonDaemon.makeStore(store, map, keys);
         }
         DirectoryFsync.sync(partial);
         Files.move(partial, monitor(), StandardCopyOption.ATOMIC_MOVE);
-        DirectoryFsync.sync(path);
+        DirectoryFsync.sync(partial.resolveSibling("."));
     }
 
     public void deleteMonitor() throws IOException {
-        Path partial = path.resolve(PARTIAL_MONITOR);
+        Path partial = monitor().resolveSibling(PARTIAL_MONITOR);
         DirectoryTreeDeleter.delete(partial);
         if (hasMonitor()) {
             Files.move(monitor(), partial, StandardCopyOption.ATOMIC_MOVE);
-            DirectoryFsync.sync(path);
+            DirectoryFsync.sync(partial.resolveSibling("."));
             DirectoryTreeDeleter.delete(partial);
         }
     }

@@ -6,7 +6,7 @@ import io.spirula.common.encoding.Crc32c;
 import io.spirula.common.kms.SealedText;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.Uuid;
-import io.spirula.host.plan.KnownDisk;
+import io.spirula.mgr.plan.KnownDisk;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.List;
@@ -18,10 +18,13 @@ import java.util.stream.Stream;
  * The identity of a disk. Its file has a line {@code name=value} for each field, and ends with their checksum.
  *
  * @param uuid the uuid of its OSD
- * @param osd the number of its OSD; -1 if the monitors have yet to choose one
+ * @param osd the number of its OSD; -1 if the monitors have yet to choose one, and {@link #HOME} if it gets none
  * @param monitorSlot the distance of its monitor's port from the machine's first one
  */
 public record DiskLabel(Membership membership, Uuid uuid, int osd, Stage stage, int monitorSlot) {
+    /** The value of {@link #osd} in the label of a server's home, which has only a monitor. */
+    public static final int HOME = -2;
+
     private static final String FORMAT = "1";
 
     /** The format of a label whose key is encrypted. */
@@ -53,7 +56,11 @@ public record DiskLabel(Membership membership, Uuid uuid, int osd, Stage stage, 
 
     /** Returns the name of the monitor that the disk has or would have. */
     public String monitor() {
-        return KnownDisk.monitorName(uuid);
+        return isHome() ? membership.host() : KnownDisk.monitorName(uuid);
+    }
+
+    public boolean isHome() {
+        return osd == HOME;
     }
 
     public EntityAddr monitorAddress() {
@@ -74,6 +81,7 @@ public record DiskLabel(Membership membership, Uuid uuid, int osd, Stage stage, 
                 "mon_servers=" + String.join(",", membership.monitorHosts()),
                 "layout=" + membership.layout(),
                 "recoveries=" + String.join(",", membership.recoveries()),
+                "added_disks=" + String.join(",", membership.addedDisks()),
                 "uuid=" + uuid,
                 "osd=" + osd,
                 "stage=" + stage,
@@ -116,7 +124,8 @@ public record DiskLabel(Membership membership, Uuid uuid, int osd, Stage stage, 
                 field.apply("mon_host"),
                 names(field.apply("mon_servers")),
                 field.apply("layout"),
-                names(field.apply("recoveries")));
+                names(field.apply("recoveries")),
+                names(field.apply("added_disks")));
         return new DiskLabel(
                 membership,
                 Uuid.parse(field.apply("uuid")),

@@ -14,16 +14,20 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * The disks of a server while it starts. Works on all of them at the same time, and goes on without those that fail or
@@ -53,10 +57,50 @@ public final class DiskSet {
         return examine(paths, MountCheck.ofProcess());
     }
 
+    /** Examines a directory that is, or is to become, the home of a host. */
+    public static DiskSet examineHome(Path path, String host) throws InterruptedException {
+        return examine(List.of(path), MountCheck.ofProcess(), one -> DiskDirectory.home(one, host));
+    }
+
+    /** Returns these disks, and those of {@link Membership#addedDisks} that are present. */
+    public DiskSet withAddedDisks() throws InterruptedException {
+        Membership machine = membership().orElse(null);
+        if (machine == null || machine.addedDisks().isEmpty()) {
+            return this;
+        }
+        Set<Uuid> seen = labels().values().stream().map(DiskLabel::uuid).collect(Collectors.toCollection(HashSet::new));
+        List<Path> paths = all().stream().map(DiskDirectory::path).collect(Collectors.toCollection(ArrayList::new));
+        new DiskSet()
+                .onEach(
+                        machine.addedDisks().stream()
+                                .map(Path::of)
+                                .map(DiskDirectory::new)
+                                .toList(),
+                        DiskDirectory::examine)
+                .forEach((disk, found) -> {
+                    if (found instanceof DiskContents.Labeled(DiskLabel label)
+                            && label.membership().fsid().equals(machine.fsid())
+                            && seen.add(label.uuid())) {
+                        paths.add(disk.path());
+                    }
+                });
+        return examine(paths);
+    }
+
+    /** Returns whether the only directory is a home. */
+    public boolean isHome() {
+        return all().stream().anyMatch(DiskDirectory::isHome);
+    }
+
     static DiskSet examine(List<Path> paths, MountCheck mounts) throws InterruptedException {
+        return examine(paths, mounts, DiskDirectory::new);
+    }
+
+    private static DiskSet examine(List<Path> paths, MountCheck mounts, Function<Path, DiskDirectory> kind)
+            throws InterruptedException {
         DiskSet set = new DiskSet();
         Map<DiskDirectory, Path> given = new LinkedHashMap<>();
-        paths.forEach(path -> given.put(new DiskDirectory(path), path));
+        paths.forEach(path -> given.put(kind.apply(path), path));
         given.keySet().forEach(disk -> set.contents.put(disk, new DiskContents.Empty()));
         Map<DiskDirectory, Path> real = set.onEach(
                 set.all(), disk -> disk.path().toFile().getCanonicalFile().toPath());
@@ -85,6 +129,9 @@ public final class DiskSet {
         given.values().removeIf(path -> !ShellSyntax.isIn(path));
         if (given.keySet().stream().allMatch(set::isEmpty)) { // A server that already has such disks keeps them.
             given.values().forEach(ShellSyntax::refuseIn);
+        }
+        if (set.isHome() && paths.size() > 1) {
+            throw new ConfigException("a server with a home takes no other directory: use 'spirula add-osd'");
         }
         set.membership().ifPresent(set::requireOneCluster);
         return set;
@@ -229,6 +276,9 @@ public final class DiskSet {
 
     /** Waits for as long as the last task hangs on a disk. Only that disk's own thread may call this. */
     public void awaitIdle(DiskDirectory disk) throws InterruptedException {
-        Objects.requireNonNull(lastThreads.get(disk)).join();
+        Thread last = lastThreads.get(disk);
+        if (last != null) {
+            last.join();
+        }
     }
 }

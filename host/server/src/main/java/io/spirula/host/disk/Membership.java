@@ -4,8 +4,10 @@ import io.spirula.common.kms.SealedText;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Uuid;
+import io.spirula.mgr.plan.HostReport;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The identity, keys and addresses with which a machine takes part in its cluster. Each of its disks has a copy.
@@ -14,12 +16,13 @@ import java.util.List;
  * @param address the machine's last IP address
  * @param monitorAddress the IP address under which others reach its monitors; the same, unless its DNS name has another
  * @param monitorPort the first of the ports for its monitors
- * @param key the cephx key of {@link #CLIENT}, in Base64, as a {@link SealedText}
+ * @param key its cephx key, in Base64, as a {@link SealedText}
  * @param monHost the monitors' last known addresses
  * @param monitorHosts the servers that had the monitors last
  * @param layout the layout with which this machine has created the cluster; empty if it has joined one, unless in the
  *     place of its creator
  * @param recoveries a unique name for each time that {@code spirula recover} has dropped monitors, oldest first
+ * @param addedDisks the directories that {@code spirula add-osd} has added to those of the server's command
  */
 public record Membership(
         Uuid fsid,
@@ -31,9 +34,10 @@ public record Membership(
         String monHost,
         List<String> monitorHosts,
         String layout,
-        List<String> recoveries) {
-    /** The name under which servers manage their cluster. */
-    public static final EntityName CLIENT = EntityName.client("spirula-server");
+        List<String> recoveries,
+        List<String> addedDisks) {
+    /** The name under which servers without a home manage their cluster. */
+    public static final EntityName CLIENT = EntityName.client(HostReport.KEY);
 
     /** The number of ports for monitors. A monitor is added before another is removed, so some are spare. */
     public static final int MONITOR_PORTS = 8;
@@ -63,12 +67,23 @@ public record Membership(
                 monHost,
                 monitorHosts,
                 layout,
-                recoveries);
+                recoveries,
+                addedDisks);
     }
 
     public Membership withKey(String resealed) {
         return new Membership(
-                fsid, host, address, monitorAddress, monitorPort, resealed, monHost, monitorHosts, layout, recoveries);
+                fsid,
+                host,
+                address,
+                monitorAddress,
+                monitorPort,
+                resealed,
+                monHost,
+                monitorHosts,
+                layout,
+                recoveries,
+                addedDisks);
     }
 
     public Membership withMonHost(String addresses) {
@@ -77,14 +92,42 @@ public record Membership(
 
     public Membership withMonitors(String addresses, List<String> hosts) {
         return new Membership(
-                fsid, host, address, monitorAddress, monitorPort, key, addresses, hosts, layout, recoveries);
+                fsid,
+                host,
+                address,
+                monitorAddress,
+                monitorPort,
+                key,
+                addresses,
+                hosts,
+                layout,
+                recoveries,
+                addedDisks);
+    }
+
+    public Membership withDisk(String directory) {
+        List<String> all = Stream.concat(addedDisks.stream(), Stream.of(directory))
+                .distinct()
+                .toList();
+        return new Membership(
+                fsid, host, address, monitorAddress, monitorPort, key, monHost, monitorHosts, layout, recoveries, all);
     }
 
     public Membership withRecovery(Uuid name, boolean isForced) {
         List<String> all = new ArrayList<>(recoveries);
         all.add((isForced ? FORCED : "") + name);
         return new Membership(
-                fsid, host, address, monitorAddress, monitorPort, key, monHost, monitorHosts, layout, List.copyOf(all));
+                fsid,
+                host,
+                address,
+                monitorAddress,
+                monitorPort,
+                key,
+                monHost,
+                monitorHosts,
+                layout,
+                List.copyOf(all),
+                addedDisks);
     }
 
     /** Returns whether all recoveries of {@code other} are also in this history. */

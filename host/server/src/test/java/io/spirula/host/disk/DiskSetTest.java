@@ -38,6 +38,7 @@ class DiskSetTest {
                 "[v2:[fd00::2]:7482]",
                 List.of("one", "two"),
                 "2+2",
+                List.of(),
                 List.of());
     }
 

@@ -51,7 +51,7 @@ class ArchitectureTest {
                     "io.spirula.mds..",
                     "io.spirula.librados..",
                     "io.spirula.rbd..",
-                    "io.spirula.host.plan..",
+                    "io.spirula.mgr.plan..",
                     "io.spirula.rgw..")
             .and(not(resideInAnyPackage(
                     "io.spirula.common.msgr.netty..",

@@ -1,7 +1,7 @@
 package io.spirula.tools.ceph;
 
 import io.spirula.common.command.CommandSpec;
-import io.spirula.host.plan.ClusterCommand;
+import io.spirula.mgr.plan.ClusterCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -4,36 +4,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.tools.cli.ProgramVersion;
 import java.nio.file.Path;
-import java.util.function.Consumer;
+import java.util.List;
+import java.util.Map;
 
-/** Writes and checks the state that {@code spirula} keeps in a cluster. Only this package can reach that state. */
+/** Writes and checks the records from which {@code spirula} adopts a cluster. Only this package knows their names. */
 public final class DeploymentState {
     private DeploymentState() {}
 
-    /** Registers a host whose upgrade is unfinished. */
+    /** Registers a host with separate daemons, as release 0.2 does. */
     public static void write(Path conf, String host) {
-        with(conf, deployment -> {
-            deployment.register(host, "192.0.2.1");
-            deployment.begin(host, "noout");
-            deployment.limitDowngrades("0.1.0");
-        });
+        try (RadosCommandClient client = new RadosCommandClient(conf)) {
+            client.run("config-key set", Map.of("key", "spirula/host/" + host, "val", "192.0.2.1"));
+        }
     }
 
     /** Checks the state that {@link #write} has left, and that the daemons report this build's version. */
     public static void check(Path conf, String host) {
-        with(conf, deployment -> {
-            assertThat(deployment.inventory()).containsEntry(host, "192.0.2.1");
-            assertThat(deployment.unfinished()).containsEntry(host, "noout");
-            assertThat(deployment.downgradeLimit()).contains("0.1.0");
-            assertThat(deployment.cluster().run("service dump").has("services")).isTrue();
-            assertThat(RunningVersions.ofAll(deployment).get(VersionRules.parse(ProgramVersion.number(), "this build")))
-                    .contains("mon.a", "osd.0", "mds.a");
-        });
-    }
-
-    private static void with(Path conf, Consumer<Deployment> work) {
         try (RadosCommandClient client = new RadosCommandClient(conf)) {
-            work.accept(new Deployment(client, _ -> SshHost.local(), System.out, () -> {}));
+            assertThat(new Deployment(client, System.out, false).values(Deployment.SEPARATE_HOSTS))
+                    .containsEntry(host, "192.0.2.1");
+            for (String type : List.of("mon", "osd", "mds")) {
+                assertThat(client.run(type + " metadata").findValuesAsText("spirula_version"))
+                        .contains(ProgramVersion.number());
+            }
         }
     }
 }

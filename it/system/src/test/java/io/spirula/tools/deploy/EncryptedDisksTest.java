@@ -1,9 +1,7 @@
 package io.spirula.tools.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.spirula.host.setup.NewOsd;
 import io.spirula.it.interop.VstartCluster;
 import io.spirula.it.support.Prerequisites;
 import io.spirula.it.support.Tier;
@@ -11,16 +9,12 @@ import io.spirula.it.tier.SystemTest;
 import io.spirula.mgr.daemon.MgrDaemon;
 import io.spirula.testing.rados.RadosCluster;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.PrintStream;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -28,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs {@code add-osd --dmcrypt} and the guide's commands with real cryptsetup and real monitors. The host is a Linux
- * guest, with stand-ins for systemd and ceph-osd. The test is in this module because it needs the distribution.
+ * Runs the helper's requests for raw and encrypted disks, and the guide's commands, with real cryptsetup and real
+ * monitors. The host is a Linux guest without systemd.
  */
 @SystemTest
 @Tag(Tier.Nightly.KERNEL)
@@ -40,42 +34,33 @@ class EncryptedDisksTest {
     private static final String POWER_OFF = """
     umount /var/lib/ceph-dmcrypt/*
     for volume in /dev/mapper/spirula-*; do cryptsetup close $volume; done""";
-    private static final String BOOT = """
-    for volume in $(sed -n 's/^Wants=spirula-unlock@\\(.*\\).service/\\1/p' /etc/systemd/system/ceph-osd@*/*); do
-      /usr/libexec/spirula/unlock-disk.sh $volume
-    done""";
-    private static final String READ =
-            "cd /var/lib/ceph/osd; cat ceph-1/store/data ceph-[12]/block.db/data; head -n 1 ceph-2/block";
-    private static final String MARKERS = "marker 1\nmarker db 1\nmarker db 2\nmarker block 2";
+    private static final String KEY = "c2VjcmV0IGtleSBvZiB0aGUgdGVzdCdzIGRpc2tzLi4=";
+    private static final String OSD = "11111111-1111-4111-8111-111111111111";
+    private static final String BLOCK = "22222222-2222-4222-8222-222222222222";
+    private static final String DATABASE = "33333333-3333-4333-8333-333333333333";
+    private static final List<String> VOLUMES = List.of("osd-" + OSD, "block-" + BLOCK, "db-" + DATABASE);
+    private static final String READ = "cat /var/lib/ceph-dmcrypt/*/data; head -n 1 /dev/mapper/spirula-block-*";
+    private static final String MARKERS = "marker\nmarker\nmarker";
 
     @TempDir
     Path temp;
 
-    /** The guest, which connects for each script. The prelude runs before the script. */
-    private record Guest(ServerSocket port, String prelude) implements Host {
-        @Override
-        public ScriptResult run(String script) {
+    /** The guest, which connects for each script. */
+    private record Guest(ServerSocket port) {
+        String ok(String script) throws IOException {
             try (Socket socket = port.accept()) {
                 socket.setSoTimeout(PATIENCE_MILLIS);
-                socket.getOutputStream().write((prelude + script).getBytes(StandardCharsets.UTF_8));
+                socket.getOutputStream().write(("set -e\n" + script).getBytes(StandardCharsets.UTF_8));
                 socket.shutdownOutput();
                 String[] parts =
                         new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8).split("\0", -1);
-                return new ScriptResult(Integer.parseInt(parts[0]), parts[1], parts[2]);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
+                assertThat(parts[0]).as(parts[2]).isEqualTo("0");
+                return parts[1];
             }
         }
 
-        @Override
-        public ScriptResult copy(Path file, String target) {
-            throw new UnsupportedOperationException();
-        }
-
-        String ok(String script) {
-            ScriptResult result = run("set -e\n" + script);
-            assertThat(result.code()).as(result.error()).isZero();
-            return result.out();
+        String ask(String request) throws IOException {
+            return ok("printf '%s\\n' " + request + " | /usr/libexec/spirula/helper.sh");
         }
     }
 
@@ -104,12 +89,13 @@ class EncryptedDisksTest {
                     .redirectOutput(Path.of("target/dmcrypt-guest.log").toFile())
                     .start();
             try (RadosCommandClient client = new RadosCommandClient(conf)) {
-                Guest guest = new Guest(port, "");
-                Deployment deployment =
-                        new Deployment(client, _ -> guest, new PrintStream(OutputStream.nullOutputStream()), () -> {});
-                createOsds(deployment, guest);
-                unlockAgain(deployment, guest);
-                giveUp(deployment, guest);
+                Guest guest = new Guest(port);
+                for (String uuid : List.of(OSD, BLOCK, DATABASE)) {
+                    client.run("config-key set", Map.of("key", "dm-crypt/osd/" + uuid + "/luks", "val", KEY));
+                }
+                encrypt(guest);
+                unlockAgain(guest);
+                giveUp(guest);
                 guest.ok("head -c 32 /dev/urandom > /media/usb/spirula.key\n" + guide("A server on LUKS")
                         + "echo marker > /mnt/disk1/file; umount /mnt/disk1; ! grep -q marker $SHARED/disk3");
             } finally {
@@ -118,50 +104,41 @@ class EncryptedDisksTest {
         }
     }
 
-    private static int add(Deployment deployment, Guest guest, OsdLayout disks) {
-        OsdLayout layout = new EncryptedDisks(deployment, guest, "h").open(disks);
-        String uuid = guest.ok(layout.prepareScript()).lines().findFirst().orElseThrow();
-        NewOsd osd = NewOsd.register(deployment.cluster(), uuid, NewOsd.ANY_ID);
-        guest.ok(layout.startScript(Integer.toString(osd.id()), uuid, osd.keyring()));
-        return osd.id();
-    }
-
-    private static void createOsds(Deployment deployment, Guest guest) {
-        guest.ok("mkfs.ext4 -q -L marker /dev/loop4");
-        assertThatThrownBy(() -> add(deployment, guest, new OsdLayout("/dev/loop0", false, "/dev/loop4")))
-                .hasMessageContaining("/dev/loop4 has data");
-        assertThat(guest.ok("wipefs /dev/loop0")).isEmpty();
-
-        OsdLayout files = new OsdLayout("/dev/loop0", false, "/dev/loop2");
-        for (String step : List.of("dd", "mv")) {
-            Guest failing = new Guest(guest.port, step + "() { echo interrupted >&2; exit 1; }\n");
-            assertThatThrownBy(() -> add(deployment, failing, files)).hasMessageContaining("interrupted");
+    private static void encrypt(Guest guest) throws IOException {
+        guest.ok("mkfs.ext4 -q -L other /dev/loop4");
+        assertThat(guest.ask("encrypt /dev/loop4 osd " + OSD + " " + KEY)).contains("/dev/loop4 has data");
+        assertThat(guest.ask("check /dev/loop0 luks-osd")).isEqualTo("ok");
+        guest.ok("printf '#!/bin/sh\\nexit 1\\n' > /run/bin/dd; chmod +x /run/bin/dd");
+        assertThat(guest.ask("encrypt /dev/loop0 osd " + OSD + " " + KEY))
+                .as("interrupted")
+                .doesNotEndWith("ok");
+        guest.ok("rm /run/bin/dd");
+        assertThat(guest.ask("check /dev/loop0 luks-osd")).isEqualTo(OSD + "\nok");
+        for (int round = 0; round < 2; round++) {
+            assertThat(guest.ask("encrypt /dev/loop0 osd " + OSD + " " + KEY))
+                    .isEqualTo("/var/lib/ceph-dmcrypt/osd-" + OSD + "\nok");
         }
-        assertThat(add(deployment, guest, files)).isEqualTo(1);
-        OsdLayout raw = new OsdLayout("/dev/loop1", true, "/dev/loop2");
-        assertThat(add(deployment, guest, raw)).isEqualTo(2);
-        assertThat(add(deployment, guest, raw)).isEqualTo(2);
-        assertThat(guest.run(new OsdLayout("/dev/loop0", false, null).prepareScript())
-                        .error())
-                .contains("has data");
-        assertThat(guest.ok("cat /sys/block/dm-*/dm/uuid").lines())
-                .hasSize(3)
-                .allMatch(line -> line.startsWith("CRYPT-LUKS2"));
+        assertThat(guest.ask("encrypt /dev/loop1 block " + BLOCK + " " + KEY))
+                .isEqualTo("/dev/mapper/spirula-block-" + BLOCK + "\nok");
+        assertThat(guest.ask("encrypt /dev/loop2 db " + DATABASE + " " + KEY)).endsWith("\nok");
+        guest.ok("""
+                runuser -u ceph -- sh -ec 'for place in /var/lib/ceph-dmcrypt/*; do echo marker > $place/data; done
+                    echo marker 1<> /dev/mapper/spirula-block-%s'""".formatted(BLOCK));
+        assertThat(guest.ask("check /dev/loop0 luks-osd")).isEqualTo(OSD + "\nused\nok");
+        assertThat(guest.ask("check /dev/loop0 osd")).contains("has data");
+        assertThat(guest.ask("find"))
+                .contains("luks-osd " + OSD + " /dev/loop0", "luks-block " + BLOCK + " /dev/loop1");
     }
 
-    private void unlockAgain(Deployment deployment, Guest guest) throws IOException {
+    private void unlockAgain(Guest guest) throws IOException {
         guest.ok(POWER_OFF);
-        List<String> secrets = new ArrayList<>(deployment.values("dm-crypt/").values());
-        assertThat(secrets).hasSize(3);
-        secrets.addAll(deployment.cluster().run("auth ls").findValuesAsText("key"));
-        assertThat(guest.ok("outside grep -lF -e marker -e " + String.join(" -e ", secrets) + " $SHARED/disk?"))
+        assertThat(guest.ok("outside grep -lF -e marker -e other -e " + KEY + " $SHARED/disk?"))
                 .hasLineCount(1)
                 .endsWith("disk4");
-
-        Host.ScriptResult away =
-                guest.run("mkdir /run/away; ln -s /bin/false /run/away/ceph; PATH=/run/away:$PATH\n" + BOOT);
-        assertThat(away.error()).contains("the monitors have not given its key");
-        guest.ok(BOOT);
+        assertThat(guest.ask("unlock osd-" + OSD + " " + KEY.replace('c', 'd'))).doesNotEndWith("ok");
+        for (String volume : VOLUMES) {
+            assertThat(guest.ask("unlock " + volume + " " + KEY)).isEqualTo("ok");
+        }
         assertThat(guest.ok(READ)).isEqualTo(MARKERS);
 
         guest.ok("ceph-monstore-tool " + temp + "/cluster.backup backup\n" + POWER_OFF);
@@ -169,16 +146,15 @@ class EncryptedDisksTest {
         assertThat(guest.ok(READ)).isEqualTo(MARKERS);
     }
 
-    private static void giveUp(Deployment deployment, Guest guest) {
-        deployment.cluster().run("osd destroy", Map.of("id", 1, "yes_i_really_mean_it", true));
-        guest.ok(HostScript.CLOSE_VOLUMES.with("1"));
+    private static void giveUp(Guest guest) throws IOException {
+        assertThat(guest.ask("release " + OSD + " keep")).isEqualTo("ok");
         assertThat(guest.ok("ls /dev/mapper /etc/ceph/dmcrypt"))
                 .contains("db-", "block-")
                 .doesNotContain("osd-");
-        assertThatThrownBy(() -> add(deployment, guest, new OsdLayout("/dev/loop0", false, null)))
-                .hasMessageContaining("a key that the monitors do not have");
-
-        guest.ok(HostScript.CLOSE_VOLUMES.with("all"));
+        assertThat(guest.ask("check /dev/loop0 osd")).contains("has data");
+        assertThat(guest.ask("release " + BLOCK + " zap")).isEqualTo("ok");
+        assertThat(guest.ask("check /dev/loop1 osd")).isEqualTo("ok");
+        assertThat(guest.ask("leave h")).isEqualTo("ok");
         assertThat(guest.ok("ls /dev/mapper /etc/ceph/dmcrypt")).doesNotContain("-");
     }
 

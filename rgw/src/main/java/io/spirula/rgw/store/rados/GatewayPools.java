@@ -1,6 +1,7 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.command.Json;
+import io.spirula.common.deployment.S3Pools;
 import io.spirula.common.format.ShellWords;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
@@ -10,32 +11,21 @@ import io.spirula.librados.AsyncRados;
 import io.spirula.librados.ClusterAccess;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.StoreException;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** The pools of the gateway. They have the names that Ceph's gateway gives them in its default zone. */
+/** Creates and protects the gateway's {@link S3Pools}. */
 public final class GatewayPools {
-    public static final String META = "default.rgw.meta";
-    public static final String INDEX = "default.rgw.buckets.index";
-
-    /** The first pool for object data. A migration may have replaced it: see {@link #defaultDataPool}. */
-    public static final String DATA = "default.rgw.buckets.data";
-
-    static final String CONTROL = "default.rgw.control";
+    public static final String META = S3Pools.META;
+    public static final String INDEX = S3Pools.INDEX;
+    public static final String DATA = S3Pools.DATA;
+    static final String CONTROL = S3Pools.CONTROL;
 
     /** The pools that keep the key of the metadata's copy, in case the metadata and control pools are both lost. */
     static final List<String> OF_SPARE_KEYS = List.of(".rgw.root", "default.rgw.log");
-
-    /** The key in the control pool's application metadata that names the default data pool. */
-    private static final String DEFAULT_DATA_KEY = "data_pool";
-
-    private static final int FEW_PGS = 8;
-    private static final int INDEX_PGS = 16;
-    private static final int DATA_PGS = 32;
 
     private GatewayPools() {}
 
@@ -67,24 +57,13 @@ public final class GatewayPools {
         return StorageClassPlacement.poolOfPlace(place, DATA);
     }
 
-    /** Returns the pool of the storage classes that have none of their own, for callers without a gateway. */
-    public static String defaultDataPool(OsdMap map) {
-        PgPool control = map.pool(map.poolId(CONTROL));
-        Map<String, String> keys =
-                control == null ? null : control.applications().get("rgw");
-        String name = keys == null ? DATA : keys.getOrDefault(DEFAULT_DATA_KEY, DATA);
-        PgPool pool = map.pool(map.poolId(name));
-        // A gateway can publish any name, and must not make an administrator's command adopt a foreign pool.
-        return pool == null || pool.applications().containsKey("rgw") ? name : DATA;
-    }
-
     /** Publishes {@link StorageClassPlacement#defaultPool} in the OSD map. */
     public static CompletableFuture<Boolean> publishDefaultDataPool(AsyncRados rados, String pool) {
         Json set = Json.object()
                 .put("prefix", "osd pool application set")
                 .put("pool", CONTROL)
                 .put("app", "rgw")
-                .put("key", DEFAULT_DATA_KEY)
+                .put("key", S3Pools.DEFAULT_DATA_KEY)
                 .put("value", pool);
         return run(rados, set, "the default data pool could not be published: ");
     }
@@ -93,7 +72,7 @@ public final class GatewayPools {
     public static CompletableFuture<Void> adopt(AsyncRados rados, OsdMap map, String pool) {
         requireAdoptable(map, pool);
         PgPool meta = map.pool(map.poolId(META));
-        return create(rados, map, Map.entry(pool, DATA_PGS))
+        return create(rados, map, Map.entry(pool, S3Pools.DATA_PGS))
                 .thenCompose(
                         x -> protect(rados, meta != null && meta.has(PoolFlag.NODELETE) ? List.of(pool) : List.of()));
     }
@@ -128,28 +107,16 @@ public final class GatewayPools {
         }
     }
 
-    /** Returns the names of the pools that a gateway creates, with their first numbers of PGs. */
-    public static Map<String, Integer> pgNums() {
-        Map<String, Integer> pgNums = new LinkedHashMap<>();
-        pgNums.put(".rgw.root", FEW_PGS);
-        pgNums.put("default.rgw.log", FEW_PGS);
-        pgNums.put(CONTROL, FEW_PGS);
-        pgNums.put(META, FEW_PGS);
-        pgNums.put(INDEX, INDEX_PGS);
-        pgNums.put(DATA, DATA_PGS);
-        return pgNums;
-    }
-
     /** Creates the gateway's pools that do not exist yet. A failure names the pool and the reason. */
     static CompletableFuture<Void> create(AsyncRados rados) {
         return ClusterAccess.latestOsdMap(rados)
-                .thenCompose(map -> AsyncLoop.each(pgNums().entrySet(), pool -> create(rados, map, pool)));
+                .thenCompose(map -> AsyncLoop.each(S3Pools.pgNums().entrySet(), pool -> create(rados, map, pool)));
     }
 
     private static CompletableFuture<Boolean> create(AsyncRados rados, OsdMap map, Map.Entry<String, Integer> pool) {
         String name = pool.getKey();
         PgPool known = map.pool(map.poolId(name));
-        boolean isReplaced = name.equals(DATA) && !defaultDataPool(map).equals(DATA);
+        boolean isReplaced = name.equals(DATA) && !S3Pools.defaultDataPool(map).equals(DATA);
         if (known == null ? isReplaced : !known.applications().isEmpty()) {
             return CompletableFuture.completedFuture(false);
         }
@@ -177,7 +144,7 @@ public final class GatewayPools {
     /** Sets the flag {@code nodelete} on the pools that the gateway uses. */
     static CompletableFuture<Void> protect(AsyncRados rados) {
         return ClusterAccess.latestOsdMap(rados)
-                .thenCompose(map -> protect(rados, List.of(META, INDEX, defaultDataPool(map), CONTROL)));
+                .thenCompose(map -> protect(rados, List.of(META, INDEX, S3Pools.defaultDataPool(map), CONTROL)));
     }
 
     private static CompletableFuture<Void> protect(AsyncRados rados, List<String> pools) {

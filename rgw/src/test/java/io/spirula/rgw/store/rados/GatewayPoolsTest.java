@@ -2,6 +2,7 @@ package io.spirula.rgw.store.rados;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.common.deployment.S3Pools;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.types.Uuid;
@@ -27,7 +28,7 @@ class GatewayPoolsTest {
     }
 
     private static String published(PgPool other) {
-        return GatewayPools.defaultDataPool(OsdMap.empty(new Uuid(new UUID(0, 1))).toBuilder()
+        return S3Pools.defaultDataPool(OsdMap.empty(new Uuid(new UUID(0, 1))).toBuilder()
                 .pools(new TreeMap<>(Map.of(1L, pool("rgw", Map.of("data_pool", "other")), 2L, other)))
                 .poolNames(new TreeMap<>(Map.of(1L, GatewayPools.CONTROL, 2L, "other")))
                 .build());

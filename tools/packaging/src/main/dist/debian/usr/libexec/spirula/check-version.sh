@@ -19,8 +19,6 @@ check() {
   set -- $(dpkg-deb --show --showformat '${Package} ${Version} ${Spirula-Upgrades-From}' "$1" 2> /dev/null)
   [ "${1-}" = spirula ] || return 0
   version=$2
-  # 'spirula upgrade' writes this file when it has checked the cluster.
-  [ "$(echo "$version" | tr '~' -)" != "$(cat /var/lib/spirula/admitted-downgrade 2> /dev/null)" ] || return 0
   if dpkg --compare-versions "$version" lt "$(echo "$installed" | cut -d. -f1,2)"; then
     refuse "may be unable to read the data of version $installed" \
       "go back with the 'spirula upgrade' of $installed, which checks that"

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Unlocks a disk of 'spirula add-osd --dmcrypt', and mounts its file system, unless that has been done.
 #
-#   unlock-disk.sh VOLUME      gets the key from the monitors
+#   unlock-disk.sh VOLUME      gets the key from the monitors, for a separate OSD
 #   unlock-disk.sh VOLUME -    reads the key from the standard input
 #
 # VOLUME is osd-UUID, block-UUID (a raw disk) or db-UUID. See docs/operate/encrypted-disks.md.
@@ -34,5 +34,5 @@ if [ "${volume%%-*}" = block ]; then
 elif ! findmnt "$directory" > /dev/null; then
   e2fsck -p "$mapped" >&2 || [ $? -lt 4 ] || fail "its file system needs 'e2fsck $mapped'"
   install -d -m 755 /var/lib/ceph-dmcrypt "$directory"
-  mount -t ext4 -o noatime "$mapped" "$directory"
+  mount -t ext4 -o noatime,nodev,nosuid "$mapped" "$directory"
 fi

@@ -1,0 +1,256 @@
+package io.spirula.mgr.orch;
+
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
+
+import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.types.EntityName;
+import io.spirula.common.types.EntityType;
+import io.spirula.common.types.Errno;
+import io.spirula.mgr.plan.ClusterCommand;
+import io.spirula.mgr.plan.DiskOrder;
+import io.spirula.mgr.plan.HostRecord;
+import io.spirula.mgr.plan.HostReport;
+import io.spirula.mgr.plan.KnownDisk;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/** Keeps the hosts' records: stores what operators want of a host, and what its server has answered. */
+record HostWishes(Inventory inventory) {
+    private static final int ORDERS_MAX = 16;
+
+    /** The time after which a server that is away no longer gets an order. Its devices may have other names by then. */
+    private static final Duration ORDER_EXPIRY = Duration.ofMinutes(5);
+
+    /** Returns the commands that bring the records up to date with the reports. */
+    List<ClusterCommand> next(Waits waits) {
+        List<ClusterCommand> commands = new ArrayList<>();
+        SortedSet<String> hosts = new TreeSet<>(inventory.state().hosts().keySet());
+        hosts.addAll(inventory.received().keySet());
+        for (String host : hosts) {
+            HostRecord record = inventory.state().host(host);
+            HostRecord next = inventory
+                    .report(host)
+                    .map(report -> answered(record, report))
+                    .orElseGet(() -> expired(host, record, waits));
+            if (record.state() != HostRecord.State.GONE && !next.equals(record)) {
+                commands.add(next.store(host));
+            }
+        }
+        return commands;
+    }
+
+    private HostRecord answered(HostRecord record, HostReport report) {
+        String host = report.host();
+        return record.with(next -> {
+            boolean isNewHome = report.abilities().hasHome() && !next.hasHome;
+            next.wantsMonitor |= isNewHome && inventory.state().monitors().containsKey(host);
+            next.wantsMds |= isNewHome
+                    && inventory
+                            .cluster()
+                            .keys()
+                            .containsKey(new EntityName(EntityType.MDS, KnownDisk.mdsNameAtHome(host)));
+            next.hasHome = report.abilities().hasHome();
+            next.address = report.address();
+            next.version = HostReport.Release.version(report.release().running());
+            next.wantedAddress = next.wantedAddress.equals(report.address()) ? "" : next.wantedAddress;
+            next.restarts.entrySet().removeIf(report.restarts().entrySet()::contains);
+            // A later OSD may get the id of one that is given up.
+            next.stopped.removeIf(daemon -> Inventory.osdsAmong(List.of(daemon)).stream()
+                    .anyMatch(osd ->
+                            !inventory.map().exists(osd) || inventory.state().isDestroyed(osd)));
+            next.orders.replaceAll(order -> order.outcome() == null
+                    ? order.with(order.id(), report.outcomes().get(order.id()))
+                    : order);
+        });
+    }
+
+    private HostRecord expired(String host, HostRecord record, Waits waits) {
+        boolean isAwaited =
+                !record.restarts().isEmpty() || record.orders().stream().anyMatch(order -> order.outcome() == null);
+        var failure = new DiskOrder.Outcome(List.of(), List.of(), "its server has stopped: run the command again");
+        return isAwaited && waits.hasLasted("answer of " + host, ORDER_EXPIRY)
+                ? record.with(next -> {
+                    next.restarts.clear();
+                    next.orders.replaceAll(order -> order.outcome() == null ? order.with(order.id(), failure) : order);
+                })
+                : record;
+    }
+
+    /** Returns the report of a host whose server can take an order now. */
+    private HostReport requireOnline(String host) {
+        HostReport report = inventory
+                .report(host)
+                .filter(_ -> inventory.state().hosts().containsKey(host))
+                .orElse(null);
+        if (report == null) {
+            refuseIf(
+                    !inventory.isOffline(host),
+                    Errno.EAGAIN,
+                    "the server of " + host + " has yet to report, try again");
+            throw new CommandException(
+                    Errno.EBUSY,
+                    inventory.state().hosts().containsKey(host)
+                            ? "the server of " + host + " does not run: start it first"
+                            : "the server of " + host + " is down or has release 0.2: start or upgrade it first");
+        }
+        return report;
+    }
+
+    private HostReport requireServing(String host) {
+        HostReport report = requireOnline(host);
+        refuseIf(
+                inventory.state().maintenances().containsKey(host),
+                Errno.EBUSY,
+                host + " is in maintenance: run 'spirula maintenance exit " + host + "' first");
+        refuseIf(
+                inventory.state().host(host).state() != HostRecord.State.SERVING,
+                Errno.EBUSY,
+                host + " is being drained: cancel that with 'ceph orch host label rm " + host + " _no_schedule'");
+        return report;
+    }
+
+    private Order change(String host, String answer, Consumer<HostRecord.Builder> change) {
+        return Order.of(answer, inventory.state().host(host).with(change).store(host));
+    }
+
+    /** Passes an order for disks on. The answer is its id. A repeated command gets that of the unfinished order. */
+    Order order(String host, DiskOrder order) {
+        requireServing(host);
+        List<DiskOrder> orders = inventory.state().host(host).orders();
+        Optional<DiskOrder> same = orders.stream()
+                .filter(one -> one.equals(order.with(one.id(), null)))
+                .findFirst();
+        if (same.isPresent()) {
+            return Order.of(Integer.toString(same.get().id()));
+        }
+        refuseIf(
+                orders.size() >= ORDERS_MAX && orders.getFirst().outcome() == null,
+                Errno.EBUSY,
+                host + " has yet to carry out " + ORDERS_MAX + " orders: look for a hanging disk there");
+        int id = orders.isEmpty() ? 1 : orders.getLast().id() + 1;
+        return change(host, Integer.toString(id), next -> {
+            next.orders.add(order.with(id, null));
+            next.orders.subList(0, Math.max(0, next.orders.size() - ORDERS_MAX)).clear();
+        });
+    }
+
+    Order wantMonitor(String host) {
+        refuseIf(
+                !requireServing(host).abilities().hasHome(),
+                Errno.EINVAL,
+                host + " has its monitors on the disks of OSDs, where the manager places them by itself");
+        return change(host, host + " gets a monitor", next -> next.wantsMonitor = true);
+    }
+
+    Order wantMds(String host) {
+        requireServing(host);
+        return change(host, host + " gets a metadata server", next -> next.wantsMds = true);
+    }
+
+    /** @param frontends empty to keep the present ones */
+    Order wantGateway(String host, boolean isWanted, String frontends) {
+        HostReport.Abilities abilities = (isWanted ? requireServing(host) : requireOnline(host)).abilities();
+        refuseIf(
+                isWanted && !abilities.hasGateway() && !abilities.hasHelper(),
+                Errno.EINVAL,
+                "the server of " + host + " has --no-gateway, and is not the package's service: restart it without");
+        List<ClusterCommand> changes = new ArrayList<>();
+        if (!abilities.hasGateway() && (!isWanted || !frontends.isEmpty())) { // A unit reads the central configuration.
+            String who = "client.rgw." + host;
+            changes.add(
+                    isWanted
+                            ? ClusterCommand.of("config set", "who", who, "name", "rgw_frontends", "value", frontends)
+                            : ClusterCommand.of("config rm", "who", who, "name", "rgw_frontends"));
+        }
+        changes.add(inventory
+                .state()
+                .host(host)
+                .with(next -> {
+                    next.wantsGateway = isWanted;
+                    next.frontends = isWanted && frontends.isEmpty() ? next.frontends : frontends;
+                })
+                .store(host));
+        return Order.of(host + (isWanted ? " starts its" : " stops its") + " gateway", changes);
+    }
+
+    Order setAddress(String host, String address, boolean interruptsClients) {
+        HostReport report = inventory.report(host).orElse(null);
+        if (report != null && report.address().equals(address)) {
+            return change(host, host + " has the address " + address, next -> next.wantedAddress = "");
+        }
+        if (report != null) {
+            refuseIf(
+                    report.addresses().isEmpty(),
+                    Errno.EINVAL,
+                    "the address of " + host + " is fixed: change its DNS name, or its option --public-addr");
+            refuseIf(
+                    !report.addresses().contains(address),
+                    Errno.EINVAL,
+                    host + " does not have the address " + address + ": give it that first");
+            // A host that has lost its old address is cut off already.
+            if (!interruptsClients && report.addresses().contains(report.address())) {
+                new StopGate(inventory).ofRestart(inventory.daemonsOf(host)).ifPresent(refusal -> {
+                    throw refusal.asError(host + " cannot restart: ", ". If clients may wait, add --interrupt-clients");
+                });
+            }
+        }
+        return change(host, host + " moves to " + address, next -> next.wantedAddress = address);
+    }
+
+    /** Asks servers to examine their hosts again. */
+    Order rescan(Collection<String> hosts) {
+        return Order.of(
+                "Ok",
+                hosts.stream()
+                        .filter(inventory.state().hosts()::containsKey)
+                        .map(host -> inventory
+                                .state()
+                                .host(host)
+                                .with(next -> next.scans++)
+                                .store(host))
+                        .toList());
+    }
+
+    /**
+     * Starts, stops or restarts a daemon.
+     *
+     * @param number a number that no earlier restart had
+     */
+    Order control(String action, String daemon, boolean isForced, int number) {
+        String host = inventory.servers().stream()
+                .filter(one -> inventory.daemonsOf(one).contains(daemon))
+                .findFirst()
+                .orElseThrow(() -> new CommandException(
+                        Errno.ENOENT, "Unable to find daemon(s) ['" + CommandInvocation.shown(daemon) + "']"));
+        requireOnline(host);
+        if (!action.equals("start") && inventory.isRunning(daemon)) {
+            StopGate gate = new StopGate(inventory);
+            List<String> one = List.of(daemon);
+            // A stopped monitor could not learn that it may start again.
+            if (action.equals("stop")) {
+                gate.ofQuorum(one).ifPresent(refusal -> {
+                    throw refusal.asError(daemon + " cannot stop: ", "");
+                });
+            }
+            if (!isForced) {
+                gate.ofRestart(one).ifPresent(refusal -> {
+                    throw refusal.asError(daemon + " cannot stop: ", ". If clients may wait, add --force");
+                });
+            }
+        }
+        return change(host, "Scheduled to " + action + " " + daemon + " on host '" + host + "'", next -> {
+            if (action.equals("stop")) {
+                next.stopped.add(daemon);
+            } else if (next.stopped.remove(daemon) || !action.equals("start") || !inventory.isRunning(daemon)) {
+                next.restarts.put(daemon, number);
+            }
+        });
+    }
+}

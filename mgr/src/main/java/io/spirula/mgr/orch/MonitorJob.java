@@ -1,0 +1,39 @@
+package io.spirula.mgr.orch;
+
+import io.spirula.mgr.plan.ClusterCommand;
+import io.spirula.mgr.plan.ClusterState;
+import io.spirula.mgr.plan.MonitorPlan;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Follows the {@link MonitorPlan}: removes monitors, and gives one server at a time the turn to add one. */
+record MonitorJob(Inventory inventory) {
+    private static final Duration TURN = Duration.ofMinutes(2);
+    private static final Duration BEFORE_NEXT_TURN = Duration.ofMinutes(10);
+
+    List<ClusterCommand> next(Waits waits) {
+        ClusterState state = inventory.state();
+        List<ClusterCommand> commands = new ArrayList<>();
+        state.records().keySet().stream()
+                .filter(key -> key.startsWith(MonitorPlan.PASSED_OVER) && waits.hasLasted(key, BEFORE_NEXT_TURN))
+                .forEach(key -> commands.add(ClusterCommand.removeRecord(key)));
+        MonitorPlan plan = MonitorPlan.of(state);
+        // The gate has counted the present monitors for those that are about to stop.
+        List<String> stopping = Inventory.ids("mon", new StopGate(inventory).ordered());
+        boolean isCalm = state.quorum().stream().noneMatch(stopping::contains);
+        plan.removal().filter(_ -> isCalm).map(MonitorPlan::remove).ifPresent(commands::add);
+        String turn = plan.addition().filter(_ -> isCalm).orElse("");
+        if (!turn.isEmpty()
+                && (waits.hasLasted("turn of " + turn, TURN)
+                        || state.host(turn).hasHome() && inventory.isOffline(turn))) {
+            commands.add(ClusterCommand.putRecord(MonitorPlan.PASSED_OVER + turn, true));
+        } else if (!turn.equals(state.records().getOrDefault(MonitorPlan.TURN, ""))) {
+            commands.add(
+                    turn.isEmpty()
+                            ? ClusterCommand.removeRecord(MonitorPlan.TURN)
+                            : ClusterCommand.putRecord(MonitorPlan.TURN, turn));
+        }
+        return commands;
+    }
+}
