@@ -5,7 +5,6 @@ import io.spirula.common.admin.http.BlockingHttpPort;
 import io.spirula.common.admin.http.BlockingReactorCall;
 import io.spirula.common.config.HostName;
 import io.spirula.common.env.Clock;
-import io.spirula.common.env.Reactor;
 import io.spirula.common.http.ConnectionAdmission;
 import io.spirula.common.http.HttpServer;
 import io.spirula.common.http.client.HttpClient;
@@ -30,27 +29,20 @@ import io.spirula.rgw.http.S3HttpService;
 import io.spirula.rgw.http.TlsCertificate;
 import io.spirula.rgw.iam.CredentialLookup;
 import io.spirula.rgw.kafka.KafkaSender;
-import io.spirula.rgw.lifecycle.LifecycleWorker;
 import io.spirula.rgw.notification.NotificationEventQueue;
-import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.pack.PackedBodyCache;
-import io.spirula.rgw.packer.PackMaintenance;
 import io.spirula.rgw.packer.Packer;
-import io.spirula.rgw.repair.JournalScrub;
 import io.spirula.rgw.replication.send.ReplicationAgent;
 import io.spirula.rgw.rotation.KeyRingUpkeep;
 import io.spirula.rgw.s3.RequestTargetParser;
 import io.spirula.rgw.s3.S3Service;
 import io.spirula.rgw.s3.S3ServiceOptions;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
-import io.spirula.rgw.s3.logging.LogObjectWriter;
 import io.spirula.rgw.scrub.ObjectDataScrub;
-import io.spirula.rgw.storage.GarbageCollector;
 import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.JournalBacklog;
 import io.spirula.rgw.store.GatewayStore;
-import io.spirula.rgw.store.PlacementLease;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.OpenZone;
 import java.io.IOException;
@@ -63,18 +55,15 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -93,10 +82,6 @@ public final class GatewayServer implements AutoCloseable {
 
     private static final Duration CERTIFICATE_PAUSE = Duration.ofSeconds(5);
     private static final Duration CERTIFICATE_TIMEOUT = Duration.ofSeconds(60);
-    private static final Duration METADATA_COPY_PAUSE = Duration.ofSeconds(15);
-    private static final Duration LOG_PERIOD = Duration.ofSeconds(30);
-
-    private static final Duration EVENT_RETRY = Duration.ofSeconds(30);
 
     private static final String KEY_UPKEEP = "update the key ring";
     private static final Duration SCRUB_PAUSE = Duration.ofMinutes(10);
@@ -117,11 +102,10 @@ public final class GatewayServer implements AutoCloseable {
     private final List<HttpServer> frontends = new ArrayList<>();
     private final List<TlsCertificate> certificates = new CopyOnWriteArrayList<>();
     private final ConnectionAdmission connections;
-    private final Map<String, Reactor.Timer> timers = new ConcurrentHashMap<>();
+    private final PeriodicTasks tasks;
     private final S3ServiceOptions options;
     private @Nullable GatewayConsole console;
     private @Nullable BlockingHttpPort consoleServer;
-    private volatile boolean closed;
 
     private GatewayServer(
             List<GatewayReactor> reactors,
@@ -134,6 +118,7 @@ public final class GatewayServer implements AutoCloseable {
         this.otherZones = otherZones;
         this.gateway = zone.gateway();
         options = settings.service();
+        tasks = new PeriodicTasks(gateway, reactor);
         workers = new WorkerThreads(reactor);
         connections = new ConnectionAdmission(limits(heapBytes), reactor.clock(), gateway.tenants());
         gateway.shareHeap(heapBytes, reactors.size());
@@ -160,7 +145,7 @@ public final class GatewayServer implements AutoCloseable {
         gateway.metadata().cacheCounters().register(service.counters(), "cache", "users, buckets and settings");
         packer = Packer.start(gateway.storage(), gateway.ids(), gateway.background(), reactor, settings.packs());
         if (gateway.storage().backlog().isPresent()) {
-            maintainPacks(settings);
+            countBacklogs();
         }
         site.start();
         replication.start();
@@ -169,56 +154,23 @@ public final class GatewayServer implements AutoCloseable {
                 .start(
                         "record rgw_crypt_encrypt_all",
                         () -> encryptAll.write(settings.encryption().encryptAll()));
-        if (settings.collectsGarbage()) {
-            repeat(
-                    "collect garbage",
-                    settings.garbagePeriod(),
-                    () -> gateway.storage().garbageCollector().collectKnown());
-        }
-        repeat(
-                "keep the data of downloads",
-                GarbageCollector.postponePeriod(gateway.storage().garbageDelay()),
-                () -> gateway.storage()
-                        .garbageCollector()
-                        .postponeForDownloads(gateway.storage().garbageDelay()));
         if (gateway.store().cluster().isPresent()) {
-            repeat(
-                    "update the copy of the metadata",
-                    METADATA_COPY_PAUSE,
-                    gateway.storage().pools()::maintainMetadataCopy);
             PackedBodyCache bodies = gateway.enablePackedBodyCache();
-            repeat(
+            tasks.repeat(
                     "expire cached bodies",
                     PackedBodyCache.LIFETIME,
                     () -> CompletableFuture.runAsync(bodies::expire, reactor));
         }
-        repeat(KEY_UPKEEP, KeyRingUpkeep.PERIOD, site.keyUpkeep()::run);
-        repeat(
-                "read the pools of the storage classes",
-                PlacementLease.RENEWAL,
-                gateway.storage().pools()::refresh);
-        LogObjectWriter logs = new LogObjectWriter(
-                gateway.metadata(),
-                gateway.storage(),
-                gateway.keys(),
-                gateway.ids(),
-                gateway.background(),
-                new Authorizer());
-        repeat("write access logs", LOG_PERIOD, () -> logs.rollAll(reactor));
-        LifecycleWorker lifecycle = new LifecycleWorker(
-                gateway.metadata(), gateway.storage(), gateway.ids(), gateway.background(), settings.lifecycleDay());
+        tasks.repeat(KEY_UPKEEP, KeyRingUpkeep.PERIOD, site.keyUpkeep()::run);
         kafka = new KafkaSender(reactor, EVENT_TIMEOUT);
         blockedTopics = new BlockedTopics(
                 new NotificationSender(reactor, EVENT_TIMEOUT, kafka, settings.allowedEndpoints()), reactor.clock());
         NotificationEventQueue events = new NotificationEventQueue(
                 gateway.metadata(), gateway.storage(), gateway.ids(), gateway.background(), blockedTopics);
         gateway.storage().observe(events);
-        repeat("send events", EVENT_RETRY, events::retry);
-        if (settings.appliesLifecycle()) {
-            repeat("apply lifecycle rules", lifecycle.period(), lifecycle::run);
-        }
+        tasks.start(settings, events);
         if (settings.service().usageLog()) {
-            repeat("write the usage log", settings.service().usagePeriod(), this::flushUsage);
+            tasks.repeat("write the usage log", settings.service().usagePeriod(), this::flushUsage);
         }
         for (GatewayReactor other : reactors.subList(1, reactors.size())) {
             ReactorLink toMain = new ReactorLink(other.reactor(), reactor);
@@ -231,7 +183,7 @@ public final class GatewayServer implements AutoCloseable {
         }
     }
 
-    private void maintainPacks(GatewaySettings settings) {
+    private void countBacklogs() {
         service.counters()
                 .gauge("pack_backlog_objects", shown("Small objects that wait for a pack"), packer::backlogVersions);
         service.counters()
@@ -239,14 +191,6 @@ public final class GatewayServer implements AutoCloseable {
         JournalBacklog backlog = gateway.storage().backlog().orElseThrow();
         service.counters()
                 .gauge("journal_backlog", shown("Changes that wait for the journals of their indexes"), backlog::size);
-        PackMaintenance packs =
-                new PackMaintenance(gateway.buckets(), gateway.storage(), gateway.ids(), settings.packs());
-        Duration period = Collections.min(List.of(settings.packs().lease(), settings.garbagePeriod()));
-        repeat("compact packs", period, settings.collectsGarbage() ? packs::run : packs::sweepMarks);
-        repeat(
-                "scrub the journals of bucket indexes",
-                period,
-                new JournalScrub(gateway.metadata(), gateway.storage(), gateway.ids())::run);
     }
 
     BlockedTopics blockedTopics() {
@@ -439,7 +383,7 @@ public final class GatewayServer implements AutoCloseable {
     private void keepReloading(@Nullable TlsCertificate certificate, InetSocketAddress address) {
         if (certificate != null) {
             certificates.add(certificate);
-            repeat(
+            tasks.repeat(
                     "reload the certificate of " + address,
                     CERTIFICATE_PAUSE,
                     () -> workers.run(() -> reload(certificate, address)));
@@ -458,25 +402,15 @@ public final class GatewayServer implements AutoCloseable {
 
     /** Reads the data of all objects once a week from now on, and passes a line about each damaged one to a report. */
     void scrubObjects(Function<String, CompletableFuture<?>> report) {
-        repeat(
+        tasks.repeat(
                 "scrub the data of objects",
                 SCRUB_PAUSE,
                 new ObjectDataScrub(gateway.buckets(), gateway.storage(), gateway.clock(), reactor, report)::runIfDue);
     }
 
-    /** Repeats a task, with a pause after its end, until this gateway is closed. */
-    private void repeat(String name, Duration pause, Supplier<CompletableFuture<?>> task) {
-        Runnable again = () -> {
-            if (!closed) {
-                repeat(name, pause, task);
-            }
-        };
-        timers.put(name, reactor.schedule(pause, () -> gateway.background().startRecurring(name, task, again)));
-    }
-
     /** Returns the names of the background tasks. */
     Set<String> tasks() {
-        return Set.copyOf(timers.keySet());
+        return tasks.names();
     }
 
     /** Returns the performance counters, which are read on the reactor. */
@@ -502,10 +436,9 @@ public final class GatewayServer implements AutoCloseable {
     /** Stops listening. The store and the reactors stay open. */
     @Override
     public void close() {
-        closed = true;
         packer.close();
         replication.close();
-        timers.values().forEach(Reactor.Timer::cancel);
+        tasks.close();
         if (consoleServer != null) {
             consoleServer.close();
         }

@@ -1,0 +1,97 @@
+package io.spirula.rgw.daemon;
+
+import io.spirula.common.env.Reactor;
+import io.spirula.rgw.lifecycle.LifecycleWorker;
+import io.spirula.rgw.notification.NotificationEventQueue;
+import io.spirula.rgw.operation.Authorizer;
+import io.spirula.rgw.packer.PackMaintenance;
+import io.spirula.rgw.repair.JournalScrub;
+import io.spirula.rgw.s3.logging.LogObjectWriter;
+import io.spirula.rgw.storage.GarbageCollector;
+import io.spirula.rgw.storage.GatewayMetadata;
+import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.ObjectStorage;
+import io.spirula.rgw.store.PlacementLease;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/** The schedule of the tasks that a gateway repeats on its main reactor until it is closed. */
+public final class PeriodicTasks implements AutoCloseable {
+    private static final Duration METADATA_COPY_PAUSE = Duration.ofSeconds(15);
+    private static final Duration LOG_PERIOD = Duration.ofSeconds(30);
+    private static final Duration EVENT_RETRY = Duration.ofSeconds(30);
+
+    private final GatewayStorageLayer gateway;
+    private final GatewayMetadata metadata;
+    private final ObjectStorage storage;
+    private final Reactor reactor;
+    private final Map<String, Reactor.Timer> timers = new ConcurrentHashMap<>();
+    private volatile boolean closed;
+
+    public PeriodicTasks(GatewayStorageLayer gateway, Reactor reactor) {
+        this.gateway = gateway;
+        this.metadata = gateway.metadata();
+        this.storage = gateway.storage();
+        this.reactor = reactor;
+    }
+
+    /** Starts the tasks that maintain the store. */
+    public void start(GatewaySettings settings, NotificationEventQueue events) {
+        if (storage.backlog().isPresent()) {
+            maintainPacks(settings);
+        }
+        if (settings.collectsGarbage()) {
+            repeat("collect garbage", settings.garbagePeriod(), storage.garbageCollector()::collectKnown);
+        }
+        repeat(
+                "keep the data of downloads",
+                GarbageCollector.postponePeriod(storage.garbageDelay()),
+                () -> storage.garbageCollector().postponeForDownloads(storage.garbageDelay()));
+        if (gateway.store().cluster().isPresent()) {
+            repeat("update the copy of the metadata", METADATA_COPY_PAUSE, storage.pools()::maintainMetadataCopy);
+        }
+        repeat("read the pools of the storage classes", PlacementLease.RENEWAL, storage.pools()::refresh);
+        var logs = new LogObjectWriter(
+                metadata, storage, gateway.keys(), gateway.ids(), gateway.background(), new Authorizer());
+        repeat("write access logs", LOG_PERIOD, () -> logs.rollAll(reactor));
+        repeat("send events", EVENT_RETRY, events::retry);
+        if (settings.appliesLifecycle()) {
+            var lifecycle =
+                    new LifecycleWorker(metadata, storage, gateway.ids(), gateway.background(), settings.lifecycleDay());
+            repeat("apply lifecycle rules", lifecycle.period(), lifecycle::run);
+        }
+    }
+
+    private void maintainPacks(GatewaySettings settings) {
+        var packs = new PackMaintenance(gateway.buckets(), storage, gateway.ids(), settings.packs());
+        Duration period = Collections.min(List.of(settings.packs().lease(), settings.garbagePeriod()));
+        repeat("compact packs", period, settings.collectsGarbage() ? packs::run : packs::sweepMarks);
+        repeat("scrub the journals of bucket indexes", period, new JournalScrub(metadata, storage, gateway.ids())::run);
+    }
+
+    /** Repeats a task, with a pause before its first run and after the end of each. */
+    void repeat(String name, Duration pause, Supplier<CompletableFuture<?>> task) {
+        Runnable again = () -> {
+            if (!closed) {
+                repeat(name, pause, task);
+            }
+        };
+        timers.put(name, reactor.schedule(pause, () -> gateway.background().startRecurring(name, task, again)));
+    }
+
+    Set<String> names() {
+        return Set.copyOf(timers.keySet());
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        timers.values().forEach(Reactor.Timer::cancel);
+    }
+}
