@@ -21,6 +21,9 @@ public interface CacheInvalidationChannel {
      */
     Subscription subscribe(Consumer<Bytes> receiver);
 
-    /** Broadcasts a notice. Completes when every gateway that still trusts its cache has received it. */
+    /**
+     * Broadcasts a notice. Succeeds when every gateway that still trusts its cache has received it, and fails if that
+     * stays uncertain.
+     */
     CompletableFuture<Void> send(Bytes notice);
 }

@@ -11,6 +11,7 @@ import io.spirula.librados.Watch;
 import io.spirula.librados.WatchHandler;
 import io.spirula.librados.WriteOperation;
 import io.spirula.rgw.store.CacheInvalidationChannel;
+import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.format.FormatRecord;
 import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Duration;
@@ -26,20 +27,25 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends cache invalidation notices between gateways with RADOS watch/notify on one object, which all gateways watch.
  *
- * <p>A notify waits for all watchers, except for those that have been silent for {@link #WATCH_TIMEOUT}. A gateway
- * stops trusting its cache before its watch can time out. So when a notify completes, every gateway has either received
- * the notice or stopped using its cache.
+ * <p>A watch is a lease on the cache. The OSD ends it {@link #WATCH_TIMEOUT} after the last ping has arrived, and the
+ * gateway trusts its cache only for {@link #TRUST} after it has sent a ping that was answered. A notice counts as sent
+ * when each watch has replied or ended. So every gateway has then received it or stopped using its cache, and a dead
+ * one delays notices only for the rest of its lease.
  */
 final class RadosCacheInvalidationChannel implements CacheInvalidationChannel {
     private static final Logger LOG = LoggerFactory.getLogger(RadosCacheInvalidationChannel.class);
     static final Bytes OBJECT = Bytes.of("notices");
-    private static final Duration WATCH_TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration CURRENT = Duration.ofSeconds(8);
-    /**
-     * The timeout of a notify. It exceeds the watch timeout, so a notify waits for every gateway that still trusts its
-     * cache.
-     */
-    private static final Duration NOTIFY_TIMEOUT = Duration.ofSeconds(15);
+
+    /** The shortest timeout that outlasts a pause of more than a second: librados pings at most once a second. */
+    private static final Duration WATCH_TIMEOUT = Duration.ofSeconds(3);
+
+    private static final Duration TRUST = Duration.ofMillis(2500);
+
+    /** The longest suspension of the host that goes unnoticed. With {@link #TRUST}, it stays below the timeout. */
+    private static final long SUSPENSION_MS_MAX = 250;
+
+    /** The time after which a notice fails, because a watch has neither replied nor ended. */
+    private static final Duration NOTIFY_TIMEOUT = Duration.ofSeconds(30);
 
     private static final RetryBackoff RETRY = RetryBackoff.constant(Duration.ofSeconds(2));
 
@@ -56,11 +62,21 @@ final class RadosCacheInvalidationChannel implements CacheInvalidationChannel {
         this.random = random;
     }
 
+    private long clockOffsetMs() {
+        return reactor.clock().now().toEpochMilli() - Math.floorDiv(reactor.clock().nanoTime(), 1_000_000);
+    }
+
     /** A subscription to notices, which registers a new RADOS watch whenever the previous one is lost. */
     private final class RewatchingSubscription implements Subscription, WatchHandler {
         private final Consumer<Bytes> receiver;
         private volatile @Nullable Watch watch;
         private volatile boolean closed;
+
+        /** The wall clock less the monotonic clock, at the last check. */
+        private long clockOffsetMs = clockOffsetMs();
+
+        /** The time on the monotonic clock at which the last suspension was noticed, or this subscription began. */
+        private long awakeSinceNanos = reactor.clock().nanoTime();
 
         RewatchingSubscription(Consumer<Bytes> receiver) {
             this.receiver = receiver;
@@ -110,10 +126,25 @@ final class RadosCacheInvalidationChannel implements CacheInvalidationChannel {
             try {
                 return registered != null
                         && reactor.isCurrent() // off the reactor, the check would block
-                        && registered.check().compareTo(CURRENT) < 0;
+                        && isTrusted(registered);
             } catch (RadosException e) { // The watch has just been lost.
                 return false;
             }
+        }
+
+        /**
+         * The monotonic clock stands still while the host is suspended, and only the wall clock is corrected
+         * afterwards. So a ping from before a step of the wall clock proves nothing.
+         */
+        private boolean isTrusted(Watch registered) {
+            long nowNanos = reactor.clock().nanoTime();
+            long offsetMs = clockOffsetMs();
+            if (offsetMs - clockOffsetMs > SUSPENSION_MS_MAX) {
+                awakeSinceNanos = nowNanos;
+            }
+            clockOffsetMs = offsetMs;
+            long ageNanos = registered.check().toNanos();
+            return ageNanos < TRUST.toNanos() && ageNanos < nowNanos - awakeSinceNanos;
         }
 
         void close() {
@@ -152,6 +183,10 @@ final class RadosCacheInvalidationChannel implements CacheInvalidationChannel {
         return io.notify(OBJECT, notice, NOTIFY_TIMEOUT).handle((replies, error) -> {
             if (error != null && RadosErrors.errno(error) != Errno.ENOENT) { // No gateway has ever watched.
                 throw RadosErrors.of(error);
+            }
+            if (error == null && !replies.missed().isEmpty()) {
+                throw new StoreException("the gateway client." + replies.missed().getFirst().client()
+                        + " has not confirmed the change, and may use the old value for a minute");
             }
             return null;
         });

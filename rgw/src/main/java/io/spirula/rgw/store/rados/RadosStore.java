@@ -91,8 +91,8 @@ public final class RadosStore implements GatewayStore {
                 pool(GatewayPools.META), new ShardFence(ShardFence.Blocks.READS_AND_WRITES), this::admitWrite);
         this.indexShards = new RadosShardOmapStore(
                 pool(GatewayPools.INDEX), new ShardFence(ShardFence.Blocks.WRITES), this::admitWrite);
-        this.notices = new RadosCacheInvalidationChannel(
-                pool(GatewayPools.CONTROL), context.reactor(), context.random(), resharder.background());
+        this.notices =
+                new RadosCacheInvalidationChannel(control, context.reactor(), context.random(), resharder.background());
         this.upgrade = new RadosStoreUpgrade(
                 new FormatRecord(control, RadosCacheInvalidationChannel.OBJECT), metaShards, indexShards, notices);
         this.metadataCopy = new RadosMetadataCopy(
@@ -130,7 +130,7 @@ public final class RadosStore implements GatewayStore {
             Rados rados, RadosEnvironment environment, RadosStoreSettings settings, DataBufferPool buffers) {
         AsyncRados async = rados.async();
         Map<String, AsyncIoCtx> pools = new HashMap<>();
-        List<String> names = List.of(GatewayPools.META, GatewayPools.INDEX, GatewayPools.CONTROL);
+        List<String> names = List.of(GatewayPools.META, GatewayPools.INDEX);
         Function<String, CompletableFuture<?>> open = name -> async.ioCtx(name)
                 .thenAccept(
                         io -> pools.put(name, io.withTimeout(settings.timeout()).async()));
