@@ -63,7 +63,8 @@ final class RadosCacheInvalidationChannel implements CacheInvalidationChannel {
     }
 
     private long clockOffsetMs() {
-        return reactor.clock().now().toEpochMilli() - Math.floorDiv(reactor.clock().nanoTime(), 1_000_000);
+        return reactor.clock().now().toEpochMilli()
+                - Math.floorDiv(reactor.clock().nanoTime(), 1_000_000);
     }
 
     /** A subscription to notices, which registers a new RADOS watch whenever the previous one is lost. */
@@ -75,8 +76,8 @@ final class RadosCacheInvalidationChannel implements CacheInvalidationChannel {
         /** The wall clock less the monotonic clock, at the last check. */
         private long clockOffsetMs = clockOffsetMs();
 
-        /** The time on the monotonic clock at which the last suspension was noticed, or this subscription began. */
-        private long awakeSinceNanos = reactor.clock().nanoTime();
+        /** The time on the monotonic clock at which the last suspension was noticed. */
+        private long awakeSinceNanos = reactor.clock().nanoTime() - TRUST.toNanos();
 
         RewatchingSubscription(Consumer<Bytes> receiver) {
             this.receiver = receiver;
@@ -143,7 +144,7 @@ final class RadosCacheInvalidationChannel implements CacheInvalidationChannel {
                 awakeSinceNanos = nowNanos;
             }
             clockOffsetMs = offsetMs;
-            long ageNanos = registered.check().toNanos();
+            long ageNanos = registered.check().plusMillis(1).toNanos(); // The age is rounded down.
             return ageNanos < TRUST.toNanos() && ageNanos < nowNanos - awakeSinceNanos;
         }
 
@@ -185,8 +186,9 @@ final class RadosCacheInvalidationChannel implements CacheInvalidationChannel {
                 throw RadosErrors.of(error);
             }
             if (error == null && !replies.missed().isEmpty()) {
-                throw new StoreException("the gateway client." + replies.missed().getFirst().client()
-                        + " has not confirmed the change, and may use the old value for a minute");
+                throw new StoreException(
+                        "the gateway client." + replies.missed().getFirst().client()
+                                + " has not confirmed the change, and may use the old value for a minute");
             }
             return null;
         });
