@@ -11,6 +11,8 @@ import io.spirula.rgw.storage.GarbageCollector;
 import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.ObjectStorage;
+import io.spirula.rgw.storage.WorkDivision;
+import io.spirula.rgw.storage.WorkDivision.Role;
 import io.spirula.rgw.store.PlacementLease;
 import java.time.Duration;
 import java.util.Collections;
@@ -19,10 +21,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** The schedule of the tasks that a gateway repeats on its main reactor until it is closed. */
 public final class PeriodicTasks implements AutoCloseable {
+    private static final String METADATA_COPY = "update the copy of the metadata";
     private static final Duration METADATA_COPY_PAUSE = Duration.ofSeconds(15);
     private static final Duration LOG_PERIOD = Duration.ofSeconds(30);
     private static final Duration EVENT_RETRY = Duration.ofSeconds(30);
@@ -41,8 +45,23 @@ public final class PeriodicTasks implements AutoCloseable {
         this.reactor = reactor;
     }
 
-    /** Starts the tasks that maintain the store. */
+    /** Starts the tasks that maintain the store, which the gateways {@linkplain WorkDivision divide}. */
     public void start(GatewaySettings settings, NotificationEventQueue events) {
+        if (gateway.store().cluster().isPresent()) {
+            reactor.execute(() -> {
+                attend(Role.COMMON, () -> true);
+                attend(Role.GARBAGE, settings::collectsGarbage);
+                attend(
+                        Role.LIFECYCLE,
+                        () -> settings.appliesLifecycle() && gateway.clock().isTrusted());
+            });
+            repeat(
+                    METADATA_COPY,
+                    METADATA_COPY_PAUSE,
+                    () -> metadata.division().owns(Role.COMMON, METADATA_COPY)
+                            ? storage.pools().maintainMetadataCopy()
+                            : CompletableFuture.allOf());
+        }
         if (storage.backlog().isPresent()) {
             maintainPacks(settings);
         }
@@ -53,18 +72,31 @@ public final class PeriodicTasks implements AutoCloseable {
                 "keep the data of downloads",
                 GarbageCollector.postponePeriod(storage.garbageDelay()),
                 () -> storage.garbageCollector().postponeForDownloads(storage.garbageDelay()));
-        if (gateway.store().cluster().isPresent()) {
-            repeat("update the copy of the metadata", METADATA_COPY_PAUSE, storage.pools()::maintainMetadataCopy);
-        }
         repeat("read the pools of the storage classes", PlacementLease.RENEWAL, storage.pools()::refresh);
         var logs = new LogObjectWriter(
                 metadata, storage, gateway.keys(), gateway.ids(), gateway.background(), new Authorizer());
         repeat("write access logs", LOG_PERIOD, () -> logs.rollAll(reactor));
         repeat("send events", EVENT_RETRY, events::retry);
         if (settings.appliesLifecycle()) {
-            var lifecycle =
-                    new LifecycleWorker(metadata, storage, gateway.ids(), gateway.background(), settings.lifecycleDay());
+            var lifecycle = new LifecycleWorker(
+                    metadata, storage, gateway.ids(), gateway.background(), settings.lifecycleDay());
             repeat("apply lifecycle rules", lifecycle.period(), lifecycle::run);
+        }
+    }
+
+    /** Keeps this gateway in a role while it can do the role's work. A failure only makes it do more of that work. */
+    private void attend(Role role, BooleanSupplier isAble) {
+        Runnable later = () -> {
+            if (!closed) { // The reactor may have stopped, too.
+                reactor.schedule(WorkDivision.PERIOD, () -> attend(role, isAble));
+            }
+        };
+        if (!closed && isAble.getAsBoolean()) {
+            gateway.background()
+                    .start("find the other gateways", () -> metadata.division().attend(role), later);
+        } else {
+            metadata.division().leave(role);
+            later.run();
         }
     }
 

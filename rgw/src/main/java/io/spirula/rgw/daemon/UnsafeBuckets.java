@@ -13,6 +13,8 @@ import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketRegistry;
 import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.NamedDocumentStore;
+import io.spirula.rgw.storage.WorkDivision;
+import io.spirula.rgw.storage.WorkDivision.Role;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Duration;
@@ -27,11 +29,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds the buckets in which an older release has stored an unsafe setting that no operator has confirmed. It logs
- * them, and lists them for the manager's health checks. A sweep reads only the list of buckets. Runs on the gateway's
- * reactor.
+ * them, and lists them for the manager's health checks. A sweep reads only the list of buckets. Runs on the reactor of
+ * one gateway.
  */
 final class UnsafeBuckets {
     private static final Logger LOG = LoggerFactory.getLogger(UnsafeBuckets.class);
+    private static final String TASK = "look for unsafe settings of buckets";
     private static final int MAX_NAMED = 20;
 
     /** The shortest pause while a warning stands, so that it ends soon after its fix. */
@@ -43,6 +46,7 @@ final class UnsafeBuckets {
     private static final Duration PAUSE_PER_BUCKET = Duration.ofMillis(10);
 
     private final BucketRegistry buckets;
+    private final WorkDivision division;
     private final NamedDocumentStore settings;
     private final BackgroundTasks background;
     private final Reactor reactor;
@@ -65,6 +69,7 @@ final class UnsafeBuckets {
 
     UnsafeBuckets(GatewayMetadata metadata, GatewayStore store, BackgroundTasks background, Reactor reactor) {
         this.buckets = metadata.buckets();
+        this.division = metadata.division();
         this.settings = metadata.settings();
         this.background = background;
         this.reactor = reactor;
@@ -73,8 +78,12 @@ final class UnsafeBuckets {
 
     /** Keeps the warnings current until the reactor is closed. */
     void start() {
-        background.start(
-                "look for unsafe settings of buckets", this::sweep, () -> reactor.schedule(pause, this::start));
+        if (division.owns(Role.COMMON, TASK)) {
+            background.start(TASK, this::sweep, () -> reactor.schedule(pause, this::start));
+        } else {
+            report = Map.of();
+            reactor.schedule(PAUSE, this::start);
+        }
     }
 
     /** Returns the entries for the gateway's status: see {@link GatewayStatusKeys#UPLOADERS_OWN_OBJECTS}. */

@@ -10,6 +10,7 @@ import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.NamedDocumentStore;
 import io.spirula.rgw.storage.ObjectStorage;
+import io.spirula.rgw.storage.WorkDivision.Role;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Duration;
@@ -42,9 +43,9 @@ public record LifecycleWorker(
         return day.dividedBy(50);
     }
 
-    /** Processes the buckets that are due today and that no other gateway is processing. */
+    /** Processes the buckets of this gateway's share that are due today, unless another gateway is at work there. */
     public CompletableFuture<Void> run() {
-        return metadata.buckets().each(bucket -> attempt(bucket, false));
+        return metadata.division().each(Role.LIFECYCLE, bucket -> attempt(bucket, false));
     }
 
     /** Processes all buckets now, even if they have been processed today. */

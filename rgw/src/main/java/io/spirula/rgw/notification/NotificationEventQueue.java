@@ -9,6 +9,7 @@ import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.storage.Bucket;
+import io.spirula.rgw.storage.BucketRegistry;
 import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.NamedDocumentStore;
@@ -18,9 +19,12 @@ import io.spirula.rgw.storage.ObjectChangeObserver;
 import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.ObjectVersion;
 import io.spirula.rgw.storage.User;
+import io.spirula.rgw.storage.WorkDivision;
+import io.spirula.rgw.storage.WorkDivision.Role;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.BackgroundTasks;
+import io.spirula.rgw.stream.DeferredFailure;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -38,6 +42,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -170,6 +175,9 @@ public final class NotificationEventQueue implements ObjectChangeObserver {
     /** The ARNs of the topics whose queue is full, by the id of the bucket, as the last retry pass has found them. */
     private final Map<String, Set<String>> fullTopics = new ConcurrentHashMap<>();
 
+    /** The buckets that the next retry pass visits even if they are another gateway's, by their ids. */
+    private final Map<String, Bucket> followed = new ConcurrentHashMap<>();
+
     private final int maxStored;
     private long heldBytes;
     private int active;
@@ -216,6 +224,7 @@ public final class NotificationEventQueue implements ObjectChangeObserver {
         if (!event.isEmpty()
                 && !cause.equals(NotificationEventCause.NONE)
                 && bucket.document(NotificationRule.DOCUMENT) != null) {
+            follow(bucket);
             Instant now = ids.clock().latestNow();
             QueryParameters owners = new QueryParameters(bucket.documents().getOrDefault(NotificationRule.OWNERS, ""));
             Map<String, String> tags = version.tags();
@@ -427,19 +436,52 @@ public final class NotificationEventQueue implements ObjectChangeObserver {
         return event.log.remove(event.key, event.name);
     }
 
-    /** Sends the events of all buckets, also of deleted ones, that have been stored for a minute or more. */
+    /**
+     * Sends the events that have been stored for a minute or more, for this gateway's share of the existing and the
+     * deleted buckets. Also learns which queues are full in the other buckets that this gateway has changed.
+     */
     public CompletableFuture<Void> retry() {
+        WorkDivision division = metadata.division();
         Map<String, Duration> spent = new HashMap<>();
-        CompletableFuture<Void> existing = metadata.buckets()
-                .each(bucket -> bucket.document(NotificationRule.DOCUMENT) == null
-                        ? CompletableFuture.completedFuture(null)
-                        : retry(bucket, spent).thenCompose(x -> readFullTopics(bucket)));
-        return existing.handle((x, error) -> true)
-                .thenCompose(x -> metadata.buckets().eachDeleted(bucket -> retryDeleted(bucket, spent)))
-                .thenCompose(x -> existing);
+        Map<String, Bucket> others = new TreeMap<>(followed);
+        others.keySet().forEach(followed::remove);
+        DeferredFailure failure = new DeferredFailure();
+        Function<Bucket, CompletableFuture<?>> own = bucket -> {
+            others.remove(bucket.id());
+            return bucket.document(NotificationRule.DOCUMENT) == null
+                    ? CompletableFuture.allOf()
+                    : retry(bucket, spent).thenCompose(x -> readFullTopics(bucket));
+        };
+        return failure.after(failure.run(() -> division.each(Role.COMMON, own))
+                .thenCompose(x -> AsyncLoop.each(others.values(), bucket -> failure.run(() -> visit(bucket, spent))))
+                .thenCompose(x -> division.owns(Role.COMMON, "events of deleted buckets")
+                        ? metadata.buckets().eachDeleted(bucket -> retryDeleted(bucket, spent))
+                        : CompletableFuture.allOf()));
     }
 
-    /** Resends the events of a deleted bucket. Its sealed index can hold no lease, so each gateway does that. */
+    private void follow(Bucket bucket) {
+        followed.computeIfAbsent(bucket.id(), id -> bucket.withOnly());
+    }
+
+    /** Visits another gateway's bucket, and stands in for that gateway while it may not know the bucket. */
+    private CompletableFuture<?> visit(Bucket known, Map<String, Duration> spentByOwner) {
+        return metadata.buckets().findAgain(known).thenCompose(bucket -> {
+            if (bucket == null || bucket.document(NotificationRule.DOCUMENT) == null) {
+                fullTopics.remove(known.id());
+                return CompletableFuture.completedFuture(false);
+            }
+            boolean isNew = metadata.division().isNew(bucket);
+            if (isNew) {
+                follow(bucket);
+            }
+            return (isNew ? retry(bucket, spentByOwner) : CompletableFuture.allOf())
+                    .thenCompose(x -> readFullTopics(bucket))
+                    .thenApply(x -> true)
+                    .exceptionally(BucketRegistry.ifRemoved(false));
+        });
+    }
+
+    /** Resends the events of a deleted bucket, whose sealed index can hold no lease. */
     private CompletableFuture<Void> retryDeleted(Bucket bucket, Map<String, Duration> spentByOwner) {
         fullTopics.remove(bucket.id());
         return bucket.document(NotificationRule.DOCUMENT) == null
@@ -507,12 +549,14 @@ public final class NotificationEventQueue implements ObjectChangeObserver {
     }
 
     private CompletableFuture<Void> readFullTopics(Bucket bucket) {
-        return storage.settings(bucket)
-                .find(KIND, FULL)
-                .thenAccept(text -> fullTopics.compute(
-                        bucket.id(),
-                        (id, old) ->
-                                text == null ? null : Set.copyOf(text.lines().toList())));
+        return storage.settings(bucket).find(KIND, FULL).thenAccept(text -> {
+            if (text == null) {
+                fullTopics.remove(bucket.id());
+            } else {
+                fullTopics.put(bucket.id(), Set.copyOf(text.lines().toList()));
+                follow(bucket);
+            }
+        });
     }
 
     /**

@@ -8,6 +8,7 @@ import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.BucketRegistry;
 import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.ObjectStorage;
+import io.spirula.rgw.storage.WorkDivision.Role;
 import io.spirula.rgw.store.StoreException;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -22,14 +23,16 @@ public record PackMaintenance(BucketRegistry buckets, ObjectStorage storage, IdG
         this(buckets, storage, ids, PackSettings.DEFAULT);
     }
 
-    /** Does the due work of all buckets. If that fails for some of them, the others are served nevertheless. */
+    /**
+     * Does the due work of this gateway's share. If that fails for some buckets, the others are served nevertheless.
+     */
     public CompletableFuture<Void> run() {
-        return eachBucket(bucket -> run(bucket, false));
+        return eachOwn(Role.GARBAGE, bucket -> run(bucket, false));
     }
 
     /** Packs and journals what stopped gateways have left, like {@link #run}, but frees no space. */
     public CompletableFuture<Void> sweepMarks() {
-        return eachBucket(bucket -> new MarkPass(bucket, false).run());
+        return eachOwn(Role.COMMON, bucket -> new MarkPass(bucket, false).run());
     }
 
     /** Packs all small versions, and compacts each pack that has any garbage, without waiting for either to be due. */
@@ -72,6 +75,13 @@ public record PackMaintenance(BucketRegistry buckets, ObjectStorage storage, IdG
     private CompletableFuture<Void> eachBucket(Function<BucketPacks, CompletableFuture<Void>> work) {
         return storage.store().keepsPacks()
                 ? buckets.each(bucket -> work.apply(new BucketPacks(storage, ids, bucket.id(), settings)))
+                : CompletableFuture.allOf();
+    }
+
+    private CompletableFuture<Void> eachOwn(Role role, Function<BucketPacks, CompletableFuture<Void>> work) {
+        return storage.store().keepsPacks()
+                ? storage.division()
+                        .each(role, bucket -> work.apply(new BucketPacks(storage, ids, bucket.id(), settings)))
                 : CompletableFuture.allOf();
     }
 

@@ -11,6 +11,7 @@ import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.StoreErrorReports;
+import io.spirula.rgw.storage.WorkDivision.Role;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreRepair;
 import io.spirula.rgw.stream.BackgroundTasks;
@@ -30,8 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the list of buckets with a damaged index, for the health check BUCKET_INDEX_DAMAGED. It learns of them from
- * failed requests, from a sweep over all buckets that checks some shards of each in turn, and from a daily one that
- * compares each index with its counters. Runs on the gateway's reactor.
+ * failed requests, from a sweep over this gateway's share of the buckets that checks some shards of each in turn, and
+ * from a daily one that compares each index with its counters. Runs on the gateway's reactor.
  */
 public final class DamagedIndexMonitor {
     /** The maximum number of buckets that are reported. Later sweeps find the others when these are repaired. */
@@ -96,10 +97,12 @@ public final class DamagedIndexMonitor {
             repeat(
                     "look for damaged bucket indexes",
                     SWEEP_PAUSE,
-                    () -> metadata.buckets()
-                            .each(bucket -> damaged.containsKey(bucket.id())
-                                    ? CompletableFuture.allOf()
-                                    : scrub(bucket.withOnly())));
+                    () -> metadata.division()
+                            .each(
+                                    Role.COMMON,
+                                    bucket -> damaged.containsKey(bucket.id())
+                                            ? CompletableFuture.allOf()
+                                            : scrub(bucket.withOnly())));
             repeat("check damaged bucket indexes", RECHECK_PAUSE, this::recheck);
             // Gateways that have started together must not block a busy shard one right after the other.
             long spread = Math.floorMod(ids.unique().hashCode(), FIRST_COUNT.toSeconds());
@@ -109,12 +112,14 @@ public final class DamagedIndexMonitor {
         });
     }
 
-    /** Reports each index that has lost entries to all gateways, whose next sweeps then find it. */
+    /** Counts this gateway's share of the indexes, and stores a report of lost entries for the next sweep. */
     public CompletableFuture<Void> countAll() {
-        return metadata.buckets()
-                .each(bucket -> damaged.containsKey(bucket.id()) || !counting.add(bucket.id())
-                        ? CompletableFuture.allOf()
-                        : count(bucket.withOnly()));
+        return metadata.division()
+                .each(
+                        Role.COMMON,
+                        bucket -> damaged.containsKey(bucket.id()) || !counting.add(bucket.id())
+                                ? CompletableFuture.allOf()
+                                : count(bucket.withOnly()));
     }
 
     /** Counts an index. Completes at the end or at the first pause, so that a large bucket delays no other one. */

@@ -16,6 +16,7 @@ import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.JournalComparison;
 import io.spirula.rgw.storage.ObjectStorage;
+import io.spirula.rgw.storage.WorkDivision.Role;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreRepair;
 import java.time.Duration;
@@ -72,11 +73,13 @@ public final class JournalScrub {
         this.ids = ids;
     }
 
-    /** Does the due work of all buckets. */
+    /** Does the due work of this gateway's share of the buckets. */
     public CompletableFuture<Void> run() {
-        return metadata.buckets()
-                .each(bucket ->
-                        ClockGuard.isPending(next.getOrDefault(bucket.id(), Instant.EPOCH), PERIOD, ids.steadyNow())
+        return metadata.division()
+                .each(
+                        Role.COMMON,
+                        bucket -> ClockGuard.isPending(
+                                        next.getOrDefault(bucket.id(), Instant.EPOCH), PERIOD, ids.steadyNow())
                                 ? CompletableFuture.allOf()
                                 : runIfDue(bucket));
     }

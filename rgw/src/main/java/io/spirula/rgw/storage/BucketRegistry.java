@@ -31,6 +31,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +53,9 @@ public final class BucketRegistry {
 
     private static final int PARALLEL_READS = 32;
     private static final int PAGE = 1000;
+
+    /** The number of buckets that are read by name at a time. Unlike a page, such a read has no limit in bytes. */
+    private static final int CELLS_AT_ONCE = 32;
 
     /** The number of deleted buckets that a creation looks through for one of the same name. */
     private static final int SEARCHED_DELETIONS = 32;
@@ -417,6 +421,19 @@ public final class BucketRegistry {
         return eachPage(last -> nextOwned(user, last == null ? "" : last.name()), action);
     }
 
+    /** Runs an action for each bucket that still exists in one of some {@link #cell}s, like {@link #each(Function)}. */
+    CompletableFuture<Void> each(List<CellAddress> cells, Function<Bucket, ? extends CompletableFuture<?>> action) {
+        List<List<CellAddress>> batches = IntStream.range(0, Math.ceilDiv(cells.size(), CELLS_AT_ONCE))
+                .mapToObj(i -> cells.subList(i * CELLS_AT_ONCE, Math.min(cells.size(), (i + 1) * CELLS_AT_ONCE)))
+                .toList();
+        DeferredFailure failure = new DeferredFailure();
+        Function<Bucket, CompletableFuture<?>> attempt = deferring(failure, action);
+        return failure.after(AsyncLoop.each(
+                batches,
+                batch -> failure.run(() -> table.readAll(ROW, batch, Bucket.CODEC::fromBytes)
+                        .thenCompose(found -> AsyncLoop.each(found, attempt)))));
+    }
+
     /**
      * Returns a list with only the user's next bucket, or an empty list at the end. Buckets are loaded one at a time,
      * because a bucket's configuration can take megabytes.
@@ -441,10 +458,15 @@ public final class BucketRegistry {
             Function<@Nullable Bucket, CompletableFuture<List<Bucket>>> next,
             Function<Bucket, ? extends CompletableFuture<?>> action) {
         DeferredFailure failure = new DeferredFailure();
-        Function<Bucket, CompletableFuture<?>> attempt = bucket -> failure.run(
+        Function<Bucket, CompletableFuture<?>> attempt = deferring(failure, action);
+        return failure.after(AsyncLoop.pages(next, page -> AsyncLoop.each(page, attempt)));
+    }
+
+    private static Function<Bucket, CompletableFuture<?>> deferring(
+            DeferredFailure failure, Function<Bucket, ? extends CompletableFuture<?>> action) {
+        return bucket -> failure.run(
                 () -> FutureFailures.attempt(() -> action.apply(bucket).thenApply(x -> true))
                         .exceptionally(ifRemoved(true)));
-        return failure.after(AsyncLoop.pages(next, page -> AsyncLoop.each(page, attempt)));
     }
 
     /** Returns up to {@code max} buckets after the one with this tenant and name, in order. */

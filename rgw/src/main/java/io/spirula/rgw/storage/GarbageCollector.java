@@ -6,6 +6,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.backtrace.BlobOwner;
+import io.spirula.rgw.storage.WorkDivision.Role;
 import io.spirula.rgw.store.ActiveDownloads.Row;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.IntactShardScan;
@@ -29,6 +30,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,14 +53,12 @@ public record GarbageCollector(ObjectStorage storage, BucketRegistry buckets, Id
 
     /** Collects the garbage of all buckets. If that fails for some of it, the rest is collected nevertheless. */
     public CompletableFuture<Result> collect(boolean evenIfNotDue) {
-        return collect(
-                evenIfNotDue ? Instant.MAX : ids.steadyNow(),
-                bucket -> storage.store().table(bucket.table()));
+        return collect(evenIfNotDue ? Instant.MAX : ids.steadyNow(), false);
     }
 
-    /** Collects the garbage that is due, but reads only the shards that are known to list some. */
+    /** Collects the due garbage of this gateway's share, but reads only the shards that are known to list some. */
     public CompletableFuture<Result> collectKnown() {
-        return collect(ids.steadyNow(), bucket -> SparseScanTable.unlessFull(storage.store(), bucket.table()));
+        return collect(ids.steadyNow(), true);
     }
 
     /** Frees the slots of packs that the versions of a bucket have left. */
@@ -77,7 +78,7 @@ public record GarbageCollector(ObjectStorage storage, BucketRegistry buckets, Id
         return new AbandonedData(storage, buckets, ids);
     }
 
-    private CompletableFuture<Result> collect(Instant due, Function<Bucket, Table> tables) {
+    private CompletableFuture<Result> collect(Instant due, boolean isPeriodic) {
         AbandonedData abandoned = abandoned();
         LongAdder removed = new LongAdder();
         LongAdder waiting = new LongAdder();
@@ -85,21 +86,31 @@ public record GarbageCollector(ObjectStorage storage, BucketRegistry buckets, Id
             removed.add(result.removed);
             waiting.add(result.waiting);
         };
+        Function<Bucket, CompletableFuture<?>> ofBucket = bucket -> {
+            Table table = isPeriodic
+                    ? SparseScanTable.unlessFull(storage.store(), bucket.table())
+                    : storage.store().table(bucket.table());
+            return collect(bucket, table, due, abandoned).thenAccept(count);
+        };
+        WorkDivision division = storage.division();
+        Predicate<String> isOwn = task -> !isPeriodic || division.owns(Role.GARBAGE, task);
+        List<Supplier<CompletableFuture<?>>> steps = new ArrayList<>();
+        if (isOwn.test("abandoned data")) {
+            steps.add(() -> storage.reservations().each(reservation -> cancelIfDue(reservation, due, abandoned)));
+            steps.add(() -> RepairRecords.expireFences(storage, ids.steadyNow()));
+        }
+        steps.add(() -> isPeriodic ? division.each(Role.GARBAGE, ofBucket) : buckets.each(ofBucket));
         List<Bucket> gone = new ArrayList<>();
+        if (isOwn.test("deleted buckets")) {
+            steps.add(() -> buckets.eachDropped(
+                    due,
+                    bucket -> collectDropped(bucket, due, abandoned).thenCompose(result -> {
+                        count.accept(result);
+                        return result.waiting > 0 ? CompletableFuture.allOf() : dropIndex(bucket, gone);
+                    })));
+        }
         DeferredFailure failure = new DeferredFailure();
-        return failure.after(failure.run(() ->
-                                storage.reservations().each(reservation -> cancelIfDue(reservation, due, abandoned)))
-                        .thenCompose(x -> failure.run(() -> RepairRecords.expireFences(storage, ids.steadyNow())))
-                        .thenCompose(x -> failure.run(
-                                () -> buckets.each(bucket -> collect(bucket, tables.apply(bucket), due, abandoned)
-                                        .thenAccept(count))))
-                        .thenCompose(x -> failure.run(() -> buckets.eachDropped(
-                                due,
-                                bucket -> collectDropped(bucket, due, abandoned).thenCompose(result -> {
-                                    count.accept(result);
-                                    return result.waiting > 0 ? CompletableFuture.allOf() : dropIndex(bucket, gone);
-                                }))))
-                        .thenCompose(x -> buckets.forget(gone)))
+        return failure.after(AsyncLoop.each(steps, failure::run).thenCompose(x -> buckets.forget(gone)))
                 .thenApply(x -> new Result(removed.sum(), waiting.sum()));
     }
 

@@ -43,6 +43,7 @@ public final class GatewayMetadata {
     private final UserRegistry users;
     private final BucketRegistry buckets;
     private final NamedDocumentStore settings;
+    private final WorkDivision division;
 
     /** @param main the instance on the gateway's main reactor; null for that one itself */
     GatewayMetadata(
@@ -72,6 +73,7 @@ public final class GatewayMetadata {
         this.users = new UserRegistry(routed);
         this.buckets = bucketsIn(routed);
         this.settings = new NamedDocumentStore(routed);
+        this.division = new WorkDivision(store.roster(), buckets, ids.clock());
     }
 
     /** Reads the present gateway-wide settings, past all caches. */
@@ -95,6 +97,11 @@ public final class GatewayMetadata {
     /** Returns a view of the bucket registry whose metadata reads and writes pass through a user's throttle. */
     public BucketRegistry buckets(UserThrottle throttle) {
         return bucketsIn(new ThrottledTable(users.table(), throttle));
+    }
+
+    /** Returns the division of the periodic work among the gateways. Only the main reactor's knows the others. */
+    public WorkDivision division() {
+        return division;
     }
 
     /** Returns the settings of the whole gateway, such as roles and topics. */

@@ -249,6 +249,11 @@ public final class ObjectStorage {
         return new ObjectChangeLog(store.table(bucket.table()));
     }
 
+    /** Returns the {@linkplain GatewayMetadata#division division} of the periodic work on buckets. */
+    public WorkDivision division() {
+        return metadata.division();
+    }
+
     public GarbageCollector garbageCollector() {
         return new GarbageCollector(this, metadata.buckets(), ids);
     }

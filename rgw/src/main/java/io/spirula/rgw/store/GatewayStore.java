@@ -113,6 +113,11 @@ public interface GatewayStore extends AutoCloseable {
     /** Returns the channel for cache invalidation notices between the gateways that share this store. */
     CacheInvalidationChannel notices();
 
+    /** Returns the roster of the gateways that share this store. */
+    default GatewayRoster roster() {
+        return GatewayRoster.ALONE;
+    }
+
     /** Returns the fsid of the cluster that holds this store. A store in a directory or in memory has none. */
     default Optional<Uuid> cluster() {
         return Optional.empty();

@@ -40,6 +40,9 @@ abstract class GatewayStoreScenario {
     final Rados operator;
     private int processes;
 
+    /** The grace period of garbage in the gateways that start from now on. */
+    Duration garbageDelay = Duration.ofHours(2);
+
     GatewayStoreScenario() {
         assertThat(simulation.runUntil(cluster::isClean, PATIENCE)).isTrue();
         operator = get(cluster.connect(new SimHost(simulation, "client.operator")));
@@ -69,8 +72,8 @@ abstract class GatewayStoreScenario {
     }
 
     final class Gateway extends StoreUser {
-        final GatewayStorageLayer layer = get(GatewayStorageLayer.open(
-                store, host, environment.random(), Duration.ofHours(2), EncryptionSettings.DEFAULT));
+        final GatewayStorageLayer layer = get(
+                GatewayStorageLayer.open(store, host, environment.random(), garbageDelay, EncryptionSettings.DEFAULT));
     }
 
     final <T> T get(CompletableFuture<T> future) {

@@ -18,6 +18,8 @@ import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.NamedDocumentStore;
 import io.spirula.rgw.storage.ObjectStorage;
+import io.spirula.rgw.storage.WorkDivision;
+import io.spirula.rgw.storage.WorkDivision.Role;
 import io.spirula.rgw.store.CachedTable;
 import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Duration;
@@ -34,11 +36,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the replication of all buckets to their targets in one gateway. */
+/** Replicates this gateway's share of the buckets to their targets, and follows the state of the others. */
 public final class ReplicationAgent implements AutoCloseable {
     private static final Duration POLL = Duration.ofSeconds(1);
 
-    /** The time after which the buckets are listed again although none is known to have changed. */
+    /** The time in which one of the gateways lists the buckets again although none is known to have changed. */
     private static final Duration LISTING_PERIOD = Duration.ofMinutes(1);
 
     /** The shortest pause between two counts of a backlog that has no target. */
@@ -95,7 +97,8 @@ public final class ReplicationAgent implements AutoCloseable {
     }
 
     /**
-     * Returns the replicated buckets in the order of their names, as of a few seconds ago. Any thread may call this.
+     * Returns the replicated buckets in the order of their names, as of a few seconds ago, and one more for each
+     * gateway. Any thread may call this.
      */
     public List<ReplicationStatus> statuses() {
         return statuses;
@@ -129,7 +132,8 @@ public final class ReplicationAgent implements AutoCloseable {
         long startNanos = reactor.clock().nanoTime();
         if (revision == listedRevision
                 && revision != CachedTable.UNKNOWN_REVISION
-                && startNanos - listedNanos < LISTING_PERIOD.toNanos()) {
+                && startNanos - listedNanos
+                        < LISTING_PERIOD.toNanos() * metadata.division().gateways()) {
             return CompletableFuture.allOf();
         }
         Set<String> seen = new HashSet<>();
@@ -137,19 +141,18 @@ public final class ReplicationAgent implements AutoCloseable {
         return ReplicationTarget.wasEverAdded(metadata.settings())
                 .thenCompose(any -> !any
                         ? CompletableFuture.allOf()
-                        : metadata.buckets()
-                                .each(bucket -> {
-                                    if (bucket.document(ReplicationConfiguration.SINCE) == null) {
-                                        return CompletableFuture.allOf();
-                                    }
-                                    seen.add(bucket.id());
-                                    return follow(bucket);
-                                })
-                                .thenRun(() -> {
-                                    listedRevision = revision;
-                                    listedNanos = startNanos;
-                                }))
-                .thenRun(() -> watches.keySet().retainAll(seen));
+                        : metadata.buckets().each(bucket -> {
+                            if (bucket.document(ReplicationConfiguration.SINCE) == null) {
+                                return CompletableFuture.allOf();
+                            }
+                            seen.add(bucket.id());
+                            return follow(bucket);
+                        }))
+                .thenRun(() -> {
+                    listedRevision = revision;
+                    listedNanos = startNanos;
+                    watches.keySet().retainAll(seen);
+                });
     }
 
     /** Starts to watch a bucket anew if anything has changed that decides what is sent where. */
@@ -188,6 +191,7 @@ public final class ReplicationAgent implements AutoCloseable {
         boolean isBusy;
         boolean isCleared;
         boolean wasPolled;
+        int skippedPolls;
         long nextCountNanos = reactor.clock().nanoTime();
 
         /** The reason why the polls have failed since {@link #failedMs}; empty if the last one has succeeded. */
@@ -290,7 +294,20 @@ public final class ReplicationAgent implements AutoCloseable {
                                     }));
         }
 
+        /** Reads the state of another gateway's bucket so rarely that all gateways together read it once a poll. */
+        private CompletableFuture<Boolean> observe(WorkDivision division) {
+            if (configuration == null || wasPolled && failure.isEmpty() && ++skippedPolls < division.gateways()) {
+                return completedFuture(false);
+            }
+            skippedPolls = 0;
+            return lease.read().thenApply(isFree -> false);
+        }
+
         private CompletableFuture<Boolean> work() {
+            // A sender finishes its work first, because a change of the sender costs a pause.
+            if (!isBusy && !metadata.division().owns(Role.COMMON, bucket)) {
+                return observe(metadata.division());
+            }
             if (replicator != null) {
                 return replicator.poll();
             }

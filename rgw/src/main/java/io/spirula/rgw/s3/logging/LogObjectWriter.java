@@ -18,6 +18,7 @@ import io.spirula.rgw.storage.MultisiteLink;
 import io.spirula.rgw.storage.NewObjectMetadata;
 import io.spirula.rgw.storage.ObjectChangeLog;
 import io.spirula.rgw.storage.ObjectStorage;
+import io.spirula.rgw.storage.WorkDivision.Role;
 import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Duration;
 import java.time.Instant;
@@ -310,9 +311,9 @@ public final class LogObjectWriter {
                         + DAY.format(now) + name;
     }
 
-    /** Writes all records that are older than the roll time of their log to log objects. */
+    /** Writes the records that are older than their roll time to log objects, for this gateway's share of buckets. */
     public CompletableFuture<Void> rollAll(Reactor reactor) {
-        return metadata.buckets().each(source -> rollAndPause(source, reactor));
+        return metadata.division().each(Role.COMMON, source -> rollAndPause(source, reactor));
     }
 
     /**

@@ -17,6 +17,7 @@ import io.spirula.librados.RadosEnvironment;
 import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.CacheInvalidationChannel;
+import io.spirula.rgw.store.GatewayRoster;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreNameValidator;
@@ -64,6 +65,7 @@ public final class RadosStore implements GatewayStore {
     private volatile Consumer<String> dataPoolCheck = pool -> {};
 
     private final RadosCacheInvalidationChannel notices;
+    private final RadosGatewayRoster roster;
     private final RadosShardOmapStore metaShards;
     private final RadosShardOmapStore indexShards;
     private final RadosStoreUpgrade upgrade;
@@ -93,6 +95,7 @@ public final class RadosStore implements GatewayStore {
                 pool(GatewayPools.INDEX), new ShardFence(ShardFence.Blocks.WRITES), this::admitWrite);
         this.notices =
                 new RadosCacheInvalidationChannel(control, context.reactor(), context.random(), resharder.background());
+        this.roster = new RadosGatewayRoster(control, context, client.instanceId());
         this.upgrade = new RadosStoreUpgrade(
                 new FormatRecord(control, RadosCacheInvalidationChannel.OBJECT), metaShards, indexShards, notices);
         this.metadataCopy = new RadosMetadataCopy(
@@ -300,6 +303,11 @@ public final class RadosStore implements GatewayStore {
     }
 
     @Override
+    public GatewayRoster roster() {
+        return roster;
+    }
+
+    @Override
     public CompletableFuture<Void> protectPools() {
         return GatewayPools.protect(rados).handle(RadosErrors::translate);
     }
@@ -316,6 +324,7 @@ public final class RadosStore implements GatewayStore {
 
     @Override
     public void close() {
+        context.reactor().execute(roster::close);
         notices.close();
         if (!context.reactor().isCurrent()) {
             flushSummaries();
