@@ -118,7 +118,8 @@ public final class GatewayServer implements AutoCloseable {
         this.otherZones = otherZones;
         this.gateway = zone.gateway();
         options = settings.service();
-        tasks = new PeriodicTasks(gateway, reactor);
+        tasks = new PeriodicTasks(
+                gateway.metadata(), gateway.storage(), gateway.keys(), gateway.ids(), gateway.background(), reactor);
         workers = new WorkerThreads(reactor);
         connections = new ConnectionAdmission(limits(heapBytes), reactor.clock(), gateway.tenants());
         gateway.shareHeap(heapBytes, reactors.size());

@@ -7,13 +7,15 @@ import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.packer.PackMaintenance;
 import io.spirula.rgw.repair.JournalScrub;
 import io.spirula.rgw.s3.logging.LogObjectWriter;
+import io.spirula.rgw.storage.EncryptionKeys;
 import io.spirula.rgw.storage.GarbageCollector;
 import io.spirula.rgw.storage.GatewayMetadata;
-import io.spirula.rgw.storage.GatewayStorageLayer;
+import io.spirula.rgw.storage.IdGenerator;
 import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.WorkDivision;
 import io.spirula.rgw.storage.WorkDivision.Role;
 import io.spirula.rgw.store.PlacementLease;
+import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -31,29 +33,39 @@ public final class PeriodicTasks implements AutoCloseable {
     private static final Duration LOG_PERIOD = Duration.ofSeconds(30);
     private static final Duration EVENT_RETRY = Duration.ofSeconds(30);
 
-    private final GatewayStorageLayer gateway;
     private final GatewayMetadata metadata;
     private final ObjectStorage storage;
+    private final EncryptionKeys keys;
+    private final IdGenerator ids;
+    private final BackgroundTasks background;
     private final Reactor reactor;
     private final Map<String, Reactor.Timer> timers = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
-    public PeriodicTasks(GatewayStorageLayer gateway, Reactor reactor) {
-        this.gateway = gateway;
-        this.metadata = gateway.metadata();
-        this.storage = gateway.storage();
+    public PeriodicTasks(
+            GatewayMetadata metadata,
+            ObjectStorage storage,
+            EncryptionKeys keys,
+            IdGenerator ids,
+            BackgroundTasks background,
+            Reactor reactor) {
+        this.metadata = metadata;
+        this.storage = storage;
+        this.keys = keys;
+        this.ids = ids;
+        this.background = background;
         this.reactor = reactor;
     }
 
     /** Starts the tasks that maintain the store, which the gateways {@linkplain WorkDivision divide}. */
     public void start(GatewaySettings settings, NotificationEventQueue events) {
-        if (gateway.store().cluster().isPresent()) {
+        if (storage.store().cluster().isPresent()) {
             reactor.execute(() -> {
                 attend(Role.COMMON, () -> true);
                 attend(Role.GARBAGE, settings::collectsGarbage);
                 attend(
                         Role.LIFECYCLE,
-                        () -> settings.appliesLifecycle() && gateway.clock().isTrusted());
+                        () -> settings.appliesLifecycle() && ids.clock().isTrusted());
             });
             repeat(
                     METADATA_COPY,
@@ -73,13 +85,11 @@ public final class PeriodicTasks implements AutoCloseable {
                 GarbageCollector.postponePeriod(storage.garbageDelay()),
                 () -> storage.garbageCollector().postponeForDownloads(storage.garbageDelay()));
         repeat("read the pools of the storage classes", PlacementLease.RENEWAL, storage.pools()::refresh);
-        var logs = new LogObjectWriter(
-                metadata, storage, gateway.keys(), gateway.ids(), gateway.background(), new Authorizer());
+        var logs = new LogObjectWriter(metadata, storage, keys, ids, background, new Authorizer());
         repeat("write access logs", LOG_PERIOD, () -> logs.rollAll(reactor));
         repeat("send events", EVENT_RETRY, events::retry);
         if (settings.appliesLifecycle()) {
-            var lifecycle = new LifecycleWorker(
-                    metadata, storage, gateway.ids(), gateway.background(), settings.lifecycleDay());
+            var lifecycle = new LifecycleWorker(metadata, storage, ids, background, settings.lifecycleDay());
             repeat("apply lifecycle rules", lifecycle.period(), lifecycle::run);
         }
     }
@@ -92,8 +102,8 @@ public final class PeriodicTasks implements AutoCloseable {
             }
         };
         if (!closed && isAble.getAsBoolean()) {
-            gateway.background()
-                    .start("find the other gateways", () -> metadata.division().attend(role), later);
+            background.start(
+                    "find the other gateways", () -> metadata.division().attend(role), later);
         } else {
             metadata.division().leave(role);
             later.run();
@@ -101,10 +111,10 @@ public final class PeriodicTasks implements AutoCloseable {
     }
 
     private void maintainPacks(GatewaySettings settings) {
-        var packs = new PackMaintenance(gateway.buckets(), storage, gateway.ids(), settings.packs());
+        var packs = new PackMaintenance(metadata.buckets(), storage, ids, settings.packs());
         Duration period = Collections.min(List.of(settings.packs().lease(), settings.garbagePeriod()));
         repeat("compact packs", period, settings.collectsGarbage() ? packs::run : packs::sweepMarks);
-        repeat("scrub the journals of bucket indexes", period, new JournalScrub(metadata, storage, gateway.ids())::run);
+        repeat("scrub the journals of bucket indexes", period, new JournalScrub(metadata, storage, ids)::run);
     }
 
     /** Repeats a task, with a pause before its first run and after the end of each. */
@@ -114,7 +124,7 @@ public final class PeriodicTasks implements AutoCloseable {
                 repeat(name, pause, task);
             }
         };
-        timers.put(name, reactor.schedule(pause, () -> gateway.background().startRecurring(name, task, again)));
+        timers.put(name, reactor.schedule(pause, () -> background.startRecurring(name, task, again)));
     }
 
     Set<String> names() {

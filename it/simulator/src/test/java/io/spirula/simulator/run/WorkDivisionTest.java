@@ -107,7 +107,14 @@ class WorkDivisionTest extends GatewayStoreScenario {
             var events = new NotificationEventQueue(
                     layer.metadata(), layer.storage(), layer.ids(), layer.background(), (_, key, _) -> receive(key));
             layer.storage().observe(events);
-            new PeriodicTasks(layer, process.host).start(settings(hasAllRoles), events);
+            new PeriodicTasks(
+                            layer.metadata(),
+                            layer.storage(),
+                            layer.keys(),
+                            layer.ids(),
+                            layer.background(),
+                            process.host)
+                    .start(settings(hasAllRoles), events);
             indexes.start();
             replication.start();
         }

@@ -2,7 +2,10 @@ package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.librados.AsyncIoCtx;
+import io.spirula.librados.Notification;
+import io.spirula.librados.RadosException;
 import io.spirula.librados.Watch;
+import io.spirula.librados.WatchHandler;
 import io.spirula.librados.WriteOperation;
 import io.spirula.rgw.store.GatewayRoster;
 import java.time.Duration;
@@ -48,21 +51,31 @@ final class RadosGatewayRoster implements GatewayRoster {
 
     private CompletableFuture<Watch> join(String group, Bytes object) {
         CompletableFuture<Watch> known = watches.get(group);
-        if (known != null) {
+        if (known != null && !known.isCompletedExceptionally()) {
             return known;
         }
+        WatchHandler handler = new WatchHandler() {
+            @Override
+            public void notified(Notification notification) {}
+
+            @Override
+            public void lost(long cookie, RadosException why) {
+                watches.remove(group);
+            }
+        };
         CompletableFuture<Watch> watch = io.operate(object, new WriteOperation().create(false))
-                .thenCompose(x -> io.watch(object, notification -> {}, WATCH_TIMEOUT));
+                .thenCompose(x -> io.watch(object, handler, WATCH_TIMEOUT));
         watches.put(group, watch);
-        var unused = watch.thenCompose(Watch::lost).whenComplete((why, error) -> watches.remove(group, watch));
         return watch;
     }
 
     @Override
     public void leave(String group) {
         CompletableFuture<Watch> watch = watches.remove(group);
-        if (watch != null) { // After a failure, the watch times out.
-            var unused = watch.thenCompose(Watch::closeAsync);
+        if (watch != null && !watch.isCompletedExceptionally()) {
+            context.resharder()
+                    .background()
+                    .start("leave work to the other gateways", () -> watch.thenCompose(Watch::closeAsync));
         }
     }
 
