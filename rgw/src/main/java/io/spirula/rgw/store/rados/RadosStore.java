@@ -17,6 +17,7 @@ import io.spirula.librados.RadosEnvironment;
 import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.CacheInvalidationChannel;
+import io.spirula.rgw.store.GatewayRoster;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreNameValidator;
@@ -64,6 +65,7 @@ public final class RadosStore implements GatewayStore {
     private volatile Consumer<String> dataPoolCheck = pool -> {};
 
     private final RadosCacheInvalidationChannel notices;
+    private final RadosGatewayRoster roster;
     private final RadosShardOmapStore metaShards;
     private final RadosShardOmapStore indexShards;
     private final RadosStoreUpgrade upgrade;
@@ -91,8 +93,9 @@ public final class RadosStore implements GatewayStore {
                 pool(GatewayPools.META), new ShardFence(ShardFence.Blocks.READS_AND_WRITES), this::admitWrite);
         this.indexShards = new RadosShardOmapStore(
                 pool(GatewayPools.INDEX), new ShardFence(ShardFence.Blocks.WRITES), this::admitWrite);
-        this.notices = new RadosCacheInvalidationChannel(
-                pool(GatewayPools.CONTROL), context.reactor(), context.random(), resharder.background());
+        this.notices =
+                new RadosCacheInvalidationChannel(control, context.reactor(), context.random(), resharder.background());
+        this.roster = new RadosGatewayRoster(control, context, client.instanceId());
         this.upgrade = new RadosStoreUpgrade(
                 new FormatRecord(control, RadosCacheInvalidationChannel.OBJECT), metaShards, indexShards, notices);
         this.metadataCopy = new RadosMetadataCopy(
@@ -130,7 +133,7 @@ public final class RadosStore implements GatewayStore {
             Rados rados, RadosEnvironment environment, RadosStoreSettings settings, DataBufferPool buffers) {
         AsyncRados async = rados.async();
         Map<String, AsyncIoCtx> pools = new HashMap<>();
-        List<String> names = List.of(GatewayPools.META, GatewayPools.INDEX, GatewayPools.CONTROL);
+        List<String> names = List.of(GatewayPools.META, GatewayPools.INDEX);
         Function<String, CompletableFuture<?>> open = name -> async.ioCtx(name)
                 .thenAccept(
                         io -> pools.put(name, io.withTimeout(settings.timeout()).async()));
@@ -300,6 +303,11 @@ public final class RadosStore implements GatewayStore {
     }
 
     @Override
+    public GatewayRoster roster() {
+        return roster;
+    }
+
+    @Override
     public CompletableFuture<Void> protectPools() {
         return GatewayPools.protect(rados).handle(RadosErrors::translate);
     }
@@ -316,6 +324,7 @@ public final class RadosStore implements GatewayStore {
 
     @Override
     public void close() {
+        context.reactor().execute(roster::close);
         notices.close();
         if (!context.reactor().isCurrent()) {
             flushSummaries();
