@@ -139,7 +139,7 @@ record HostJobs(Deployment deployment) {
     void setAddresses(Map<String, String> addresses, boolean interruptsClients, Path conf) {
         try {
             deployment.overview();
-        } catch (DeployException | ConfigException e) {
+        } catch (DeployException e) {
             if (!announce(addresses, conf, e)) {
                 return;
             }
@@ -165,7 +165,7 @@ record HostJobs(Deployment deployment) {
     }
 
     /** Tells this host's server where to find the monitors. Returns false if this host lacks the key for more. */
-    private boolean announce(Map<String, String> addresses, Path conf, RuntimeException failure) {
+    private boolean announce(Map<String, String> addresses, Path conf, DeployException failure) {
         DiskDirectory disk = Stream.of(conf.toAbsolutePath().resolveSibling(""), HOME)
                 .map(DiskDirectory::new)
                 .filter(one -> one.examine() instanceof DiskContents.Labeled)

@@ -1,5 +1,6 @@
 package io.spirula.tools.deploy;
 
+import io.spirula.common.config.ConfigException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.spirula.common.command.CommandSpec;
@@ -70,7 +71,11 @@ final class RadosCommandClient implements ClusterCommandClient, AutoCloseable {
 
     Rados connected() {
         if (rados == null) {
-            rados = connector.get();
+            try {
+                rados = connector.get();
+            } catch (ConfigException e) { // The host's server may be about to write the file or the key.
+                throw new DeployException(String.valueOf(e.getMessage()));
+            }
         }
         return rados;
     }

@@ -56,7 +56,7 @@ else
   install -m 600 /dev/stdin $settings << END
 SPIRULA_DISKS=$home
 SPIRULA_OPTIONS="--home --no-gateway --conf /etc/ceph/ceph.conf${key:+ --wrapping-key $key}"
-SPIRULA_JOIN_TOKEN=$token
+${token:+SPIRULA_JOIN_TOKEN=$token}
 END
   credentials=$(echo "$key" | tr , '\n' | sed -n 's|^credential:\(.*\)|LoadCredentialEncrypted=\1:/etc/credstore.encrypted/\1|p')
   if [ -n "$credentials" ]; then
