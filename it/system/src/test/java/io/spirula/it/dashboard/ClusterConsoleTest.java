@@ -146,7 +146,7 @@ class ClusterConsoleTest {
             user.press("OSD_DOWN");
             user.awaitText("systemctl");
             user.press("give it more memory");
-            user.awaitPage("/docs/operate/operations?at=memory");
+            user.awaitPage("/docs/operate/server?at=memory");
             browser.await("scrollY > 0");
             user.open("/health");
             inspect("health", "1 osds down");

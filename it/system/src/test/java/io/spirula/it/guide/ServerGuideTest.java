@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of docs/operate/server.md. it/longrun/thrash-server adds real disks, load and several machines. */
+/**
+ * Runs the commands of docs/operate/server.md and docs/operate/operations.md. it/longrun/thrash-server adds real disks,
+ * load and several machines.
+ */
 @SystemTest
 @Tag(Tier.CI)
 class ServerGuideTest {
@@ -79,7 +82,7 @@ class ServerGuideTest {
         assertThat(s3.get("bucket", "key")).isEqualTo(DATA);
         assertThat(temp.resolve("disk2")).isEmptyDirectory();
 
-        String token = run(block("Growing", 0)).ok().out().strip();
+        String token = run(block("Adding a host", 0)).ok().out().strip();
         String join = "spirula server /mnt/other --port " + (port + 10) + " --join ";
         String otherFsid = token.substring(0, 20) + (token.charAt(20) == 'A' ? 'B' : 'A') + token.substring(21);
         assertThat(run(join + otherFsid).err()).hasLineCount(1).contains("the join token is damaged");
@@ -87,7 +90,7 @@ class ServerGuideTest {
         S3User other = new S3User(URI.create("http://127.0.0.1:" + (port + 10)), s3.accessKey(), s3.secretKey());
         assertThat(other.get("bucket", "key")).isEqualTo(DATA);
 
-        String replace = block("Replacing a disk", 0) + "|| true; cat /mnt/disk2/osd/whoami"; // PGs may still peer.
+        String replace = block("Replacing a disk", 1) + "|| true; cat /mnt/disk2/osd/whoami"; // PGs may still peer.
         Await.that("replaced", PATIENCE, () -> run(replace).out(), out -> out.endsWith("1\n"));
     }
 
@@ -124,7 +127,7 @@ class ServerGuideTest {
     }
 
     private String block(String heading, int number) throws IOException {
-        return new GuidePage("operate/server.md", temp)
+        return new GuidePage(heading.equals("Starting") ? "operate/server.md" : "operate/operations.md", temp)
                 .blocks(heading)
                 .get(number)
                 .strip();
