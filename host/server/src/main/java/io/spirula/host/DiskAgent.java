@@ -248,7 +248,12 @@ final class DiskAgent {
         if (assignment.mayRun("mon." + label.monitor())) {
             followMonitorPlan(label, cluster, assignment);
         } else {
-            if (assignment.stopsMonitor(label.monitor())
+            // OSDs tell a monitor that they stop, which spares their PGs a wait.
+            boolean isLast = !assignment.rests()
+                    || cluster.state().runningDisks().stream()
+                            .noneMatch(one -> one.host().equals(machine.host()));
+            if (isLast
+                    && assignment.stopsMonitor(label.monitor())
                     && Supervisor.stop(monitor().toList(), STOP_TIMEOUT)) {
                 monitor = null;
             }

@@ -41,6 +41,7 @@ final class GatewayUnit implements RestartableDaemon {
         boolean restarts = isRestartDue;
         try {
             if (restarts || !wanted.equals(applied)) {
+                problem = problem.isEmpty() ? "it is starting" : problem;
                 String key = isWanted ? admin.key(name, EntityAuth.RGW_CAPS) : "";
                 helper.ask(
                         "gateway", restarts && isWanted ? "restart" : wanted.getFirst(), name(), key, wanted.getLast());

@@ -155,6 +155,9 @@ final class ServerReport {
                     "survives     " + disks.describe("disk"),
                     "survives     "
                             + FaultTolerance.ofHosts(state).describe(options.peers() == null ? "host" : "server")));
+            if (state.map().poolId(S3Pools.defaultDataPool(state.map())) < 0) {
+                tolerance.removeFirst();
+            }
             if (disks.keeping() <= 0) {
                 tolerance.add("WARNING      the next disk that fails may take data with it");
             }

@@ -220,6 +220,7 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
         });
         requireAllDisks();
         relabel(disks, membership);
+        Helper.of(options).takeOver(disks);
         out.println("Created the new cluster " + map.fsid() + ".");
         return membership;
     }

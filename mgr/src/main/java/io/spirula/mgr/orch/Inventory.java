@@ -179,8 +179,12 @@ record Inventory(
         return gateways.stream().filter(KnownGateway::up).map(Inventory::nameOf);
     }
 
+    /** Returns the name that a server has for its own gateway, which the roster numbers after a change of its port. */
     private static String nameOf(KnownGateway gateway) {
-        return "rgw." + gateway.name().replaceFirst("^rgw\\.", "").replace(' ', '_');
+        String own = "rgw." + HostName.brief(gateway.report().host());
+        return gateway.report().key().equals("client." + own)
+                ? own
+                : "rgw." + gateway.name().replaceFirst("^rgw\\.", "").replace(' ', '_');
     }
 
     /** Returns the ids of those daemons that have a type, such as {@code osd}. */

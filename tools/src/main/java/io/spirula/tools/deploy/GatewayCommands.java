@@ -6,6 +6,7 @@ import io.spirula.rgw.daemon.FrontendEndpoint;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -67,21 +68,23 @@ record GatewayCommands(Deployment deployment) {
                 : FrontendEndpoint.parse(wanted).stream()
                         .map(endpoint -> ":" + endpoint.address().getPort())
                         .toList();
+        Predicate<JsonNode> serves = gateway -> gateway.path("up").asBoolean()
+                && ports.stream()
+                        .allMatch(port -> gateway.path("endpoints")
+                                .valueStream()
+                                .anyMatch(url -> url.asText().endsWith(port)));
         deployment.await("the gateway of " + name + " serves", Deployment.START, () -> {
             String problem = HostJobs.problemOf(deployment.host(name), "rgw.");
-            boolean listens = gateways(name)
-                    .filter(gateway -> gateway.path("up").asBoolean())
-                    .anyMatch(gateway -> ports.stream()
-                            .allMatch(port -> gateway.path("endpoints")
-                                    .valueStream()
-                                    .anyMatch(url -> url.asText().endsWith(port))));
             return problem != null
                     ? problem
-                    : listens ? null : "it does not listen there yet: see its log if this lasts";
+                    : gateways(name).anyMatch(serves)
+                            ? null
+                            : "it does not listen there yet: see its log if this lasts";
         });
         if (!deployment.isDryRun()) {
-            forget(gateways(name).filter(gateway -> !gateway.path("up").asBoolean()));
+            forget(gateways(name).filter(serves.negate()));
             gateways(name)
+                    .filter(serves)
                     .forEach(gateway -> deployment
                             .out()
                             .println(name + ": the gateway serves S3 at "

@@ -1,6 +1,5 @@
 package io.spirula.tools.deploy;
 
-import io.spirula.common.config.ConfigException;
 import io.spirula.common.types.Errno;
 import io.spirula.host.disk.DiskContents;
 import io.spirula.host.disk.DiskDirectory;

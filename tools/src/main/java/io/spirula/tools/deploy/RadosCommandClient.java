@@ -1,11 +1,11 @@
 package io.spirula.tools.deploy;
 
-import io.spirula.common.config.ConfigException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.spirula.common.command.CommandSpec;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
+import io.spirula.common.config.ConfigException;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.json.Jackson;
 import io.spirula.common.types.EntityName;

@@ -36,8 +36,9 @@ record RollingUpgrade(Deployment deployment, Duration patience, boolean interrup
         deployment.values(Deployment.SEPARATE_HOSTS).keySet().stream()
                 .findFirst()
                 .ifPresent(name -> {
-                    throw new DeployException(
-                            name + " has separate daemons, so nothing was changed: run 'spirula adopt' first");
+                    throw new DeployException(name
+                            + " has separate daemons, so nothing was changed. If it has release 0.2, run the command on such a host, or"
+                            + " install the package on one host after the other. Then run 'spirula adopt'");
                 });
         Map<String, HostReport> reports = new TreeMap<>();
         deployment.completeOverview().hosts().forEach(host -> reports.put(host.name(), requireReady(host)));

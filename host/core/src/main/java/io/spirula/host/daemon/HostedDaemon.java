@@ -1,5 +1,6 @@
 package io.spirula.host.daemon;
 
+import io.spirula.common.config.Config;
 import io.spirula.common.daemon.DaemonOwner;
 import io.spirula.common.msgr.MessageRegistry;
 import io.spirula.common.msgr.MessengerFactory;
@@ -32,6 +33,7 @@ public final class HostedDaemon extends DaemonOwner {
     private final List<NettyReactor> reactors = new CopyOnWriteArrayList<>();
     private volatile Duration longestDelay = Duration.ZERO;
     private volatile boolean hasJoined;
+    private volatile boolean isRunning;
     private volatile boolean hasMessengers;
 
     /** The daemon's code, which returns when the daemon has stopped and throws if it has failed. */
@@ -130,6 +132,17 @@ public final class HostedDaemon extends DaemonOwner {
     @Override
     public void joining() {
         hasJoined = true;
+    }
+
+    @Override
+    public void awaitStop(Config config, NettyReactor... own) throws InterruptedException {
+        isRunning = true;
+        super.awaitStop(config, own);
+    }
+
+    /** Returns whether the start has succeeded. Gateways and metadata servers never tell that they have joined. */
+    boolean hasStarted() {
+        return hasJoined || isRunning;
     }
 
     boolean hasJoined() {

@@ -159,7 +159,7 @@ public final class Supervisor implements RestartableDaemon {
     /** Returns whether the daemon's first start has neither succeeded nor failed yet. */
     public boolean isStarting() {
         HostedDaemon daemon = running;
-        return failures.get() == 0 && (daemon == null || !daemon.hasJoined());
+        return failures.get() == 0 && (daemon == null || !daemon.hasStarted());
     }
 
     @Override
@@ -171,7 +171,7 @@ public final class Supervisor implements RestartableDaemon {
     public String problem() {
         RuntimeException why = lastFailure;
         HostedDaemon daemon = running;
-        return daemon != null && daemon.hasJoined()
+        return daemon != null && daemon.hasStarted()
                 ? ""
                 : why == null || failures.get() == 0 ? "it is starting" : String.valueOf(why.getMessage());
     }

@@ -3,7 +3,7 @@
 # the user ceph can open. A request has a verb and its arguments, each on a line. The answer ends with the line 'ok', or
 # is the reason for a refusal. Each request can be repeated.
 #
-#   take-over HOST                      stops and disables the units of separate monitors, OSDs and metadata servers
+#   take-over HOST                      stops and masks the units of separate monitors, OSDs and metadata servers
 #   configure FSID MON-HOST ADMIN-KEY   keeps /etc/ceph current; the key may be empty
 #   gateway ACTION NAME KEY FRONTENDS   starts, restarts, stops or removes the unit of an S3 gateway
 #   leave HOST                          ends the service of a host that has been removed
@@ -40,6 +40,8 @@ take_over() {
   systemctl stop "ceph-mds@$1.service" "ceph-mds@host-$1.service" 'ceph-osd@*.service'
   systemctl stop "ceph-mon@$1.service"
   systemctl reset-failed 'ceph-osd@*.service' "ceph-mon@$1.service" 2> /dev/null || true
+  # A unit that an operator starts out of habit must fail, and not compete for the store.
+  [ -L /etc/systemd/system/ceph-osd@.service ] || systemctl mask --quiet --force "ceph-mon@$1.service" ceph-osd@.service
 }
 
 # Changes only the cluster's own lines of ceph.conf, so that the operator's stay.
@@ -104,6 +106,7 @@ leave() {
     [ ! -e "$volume" ] || lock_volume "${volume##*/}"
   done
   rm -f /etc/ceph/ceph.client.admin.keyring
+  systemctl unmask --quiet "ceph-mon@$1.service" ceph-osd@.service
   systemctl disable --quiet --now --no-block spirula
 }
 
