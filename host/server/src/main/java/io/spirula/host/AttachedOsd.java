@@ -112,7 +112,7 @@ final class AttachedOsd {
 
     /** Deletes the store of a drained OSD, which may have the keys of S3 users, and releases its disk. */
     private void erase(ClusterLink.Snapshot cluster) throws IOException {
-        if (directory.erase(disk.uuid())) {
+        if (directory.erase(disk.osd(), disk.uuid())) {
             link.erased.add(disk.uuid().toString());
         }
         devices.release(

@@ -302,6 +302,7 @@ public final class OrchestratorModule implements ManagerModule {
     }
 
     private Overview overview(Inventory now) {
+        tick(); // Somebody follows a job, and should not wait for the next tick.
         ClusterState state = now.state();
         SortedMap<String, HostMaintenance> maintenances = state.maintenances();
         List<Overview.Host> hosts = now.servers().stream()

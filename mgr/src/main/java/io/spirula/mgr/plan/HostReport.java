@@ -4,6 +4,7 @@ import io.spirula.common.message.mgr.MgrOpen;
 import io.spirula.common.types.EntityName;
 import io.spirula.librados.AsyncRados;
 import io.spirula.librados.ClusterAccess;
+import io.spirula.mgr.stats.ServiceDaemonRegistry;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -31,7 +32,7 @@ public record HostReport(
         List<String> erased,
         Scan scan,
         long epochMillis) {
-    public static final String SERVICE = "server";
+    public static final String SERVICE = ServiceDaemonRegistry.SERVERS;
     public static final String STATUS_KEY = "report";
 
     /** The start of the names of the servers' keys. */

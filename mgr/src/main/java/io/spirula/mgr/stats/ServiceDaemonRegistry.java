@@ -31,6 +31,9 @@ public final class ServiceDaemonRegistry {
     /** The service name of RGW. Only clients whose caps allow managing pools may register for it. */
     public static final String GATEWAYS = "rgw";
 
+    /** The service name of the hosts' servers, which {@code ceph status} leaves out. */
+    public static final String SERVERS = "server";
+
     /**
      * The maximum total size of the names, metadata and status of all service daemons, in characters. Any client may
      * register, so without a limit a client could exhaust the manager's memory.
@@ -309,7 +312,7 @@ public final class ServiceDaemonRegistry {
             List<Daemon> active = members.values().stream()
                     .filter(d -> !d.status.containsKey(GatewayStatusKeys.START_FAILURE))
                     .toList();
-            if (active.isEmpty()) {
+            if (active.isEmpty() || service.equals(SERVERS)) {
                 return;
             }
             out.append("\n    ")

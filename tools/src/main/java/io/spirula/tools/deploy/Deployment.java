@@ -160,7 +160,7 @@ record Deployment(RadosCommandClient cluster, PrintStream out, boolean isDryRun)
                 throw new DeployException(
                         "gave up after " + timeout.toSeconds() + " s of waiting until " + what + ": " + now);
             }
-            if (!now.equals(last) && System.nanoTime() - nextReport > 0) {
+            if (!now.isEmpty() && !now.equals(last) && System.nanoTime() - nextReport > 0) {
                 out.println("waiting until " + what + ": " + now);
                 last = now;
                 nextReport = System.nanoTime() + REPORT_PERIOD.toNanos();

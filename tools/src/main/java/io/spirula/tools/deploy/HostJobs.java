@@ -4,6 +4,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.host.disk.DiskContents;
 import io.spirula.host.disk.DiskDirectory;
 import io.spirula.mgr.plan.HostRecord;
+import io.spirula.mgr.plan.HostReport;
 import io.spirula.mgr.plan.Overview;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -144,6 +145,7 @@ record HostJobs(Deployment deployment) {
             }
         }
         addresses.forEach((name, address) -> {
+            awaitReport(name, address);
             deployment.tell(deployment.order(
                     "orch host set-addr", "hostname", name, "addr", address, "force", interruptsClients));
             deployment.await(name + " serves at " + address, Deployment.START, () -> {
@@ -161,6 +163,18 @@ record HostJobs(Deployment deployment) {
                         .orElse(null);
             });
         });
+    }
+
+    /** Waits for a host's next report if the last one may be from before it got an address. */
+    private void awaitReport(String name, String address) {
+        HostReport last =
+                deployment.overview().host(name).map(Overview.Host::report).orElse(null);
+        if (last != null && !last.addresses().contains(address)) {
+            deployment.await(
+                    name + " has reported",
+                    Deployment.START,
+                    () -> last.equals(deployment.host(name).report()) ? "it is silent" : null);
+        }
     }
 
     /** Tells this host's server where to find the monitors. Returns false if this host lacks the key for more. */

@@ -50,7 +50,6 @@ final class RadosCommandClient implements ClusterCommandClient, AutoCloseable {
         String json = new ClusterCommand(prefix, arguments, Bytes.EMPTY).json();
         CommandResult result;
         try {
-
             result = MANAGER.contains(prefix)
                     ? connected().mgrCommand(json, Bytes.EMPTY)
                     : connected().monCommand(json);
@@ -65,8 +64,9 @@ final class RadosCommandClient implements ClusterCommandClient, AutoCloseable {
                     -result.code(), (prefix.startsWith("orch ") ? "" : "'" + prefix + "' failed: ") + result.status());
         }
         String text = result.output().utf8();
-        JsonNode tree = Jackson.treeOrMissing(text);
-        return tree.isMissingNode() && !text.isBlank() ? TextNode.valueOf(text) : tree;
+        return text.isBlank() || text.matches("(?s)\\s*[\\[{].*")
+                ? Jackson.treeOrMissing(text)
+                : TextNode.valueOf(text.strip());
     }
 
     Rados connected() {

@@ -26,6 +26,7 @@ import java.util.stream.Collectors;
  */
 record RollingUpgrade(Deployment deployment, Duration patience, boolean interruptsClients) {
     private static final String DOWNGRADE_LIMIT = "spirula/downgrade-limit";
+    private static final Version FIRST_MANAGED = Version.parse("0.3.0-0");
     private static final String WITHOUT_SSH =
             "No host has restarted. Install the package on each host yourself, and run 'spirula upgrade' without it.";
 
@@ -51,6 +52,10 @@ record RollingUpgrade(Deployment deployment, Duration patience, boolean interrup
                 release,
                 running,
                 Optional.ofNullable(deployment.values(DOWNGRADE_LIMIT).get("")));
+        if (limit.isPresent() && release.version().compareTo(FIRST_MANAGED) < 0) {
+            throw new DeployException(
+                    "the manager cannot restart a host into release 0.2, so nothing was changed: see 'Going back' in docs/operate/upgrade.md");
+        }
         List<HostReport> lacking = reports.values().stream()
                 .filter(report -> !has(report, release))
                 .toList();

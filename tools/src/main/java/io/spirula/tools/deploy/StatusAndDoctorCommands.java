@@ -71,9 +71,9 @@ record StatusAndDoctorCommands(Deployment deployment, PrintStream out) {
                 : HostReport.Release.version(report.release().running())
                         + (report.release().installed().equals(report.release().running())
                                 ? ""
-                                : " ("
+                                : " (waits to restart with "
                                         + HostReport.Release.version(
-                                                report.release().installed()) + " installed)");
+                                                report.release().installed()) + ")");
         return version
                 + (host.maintenance() != null
                         ? " (maintenance)"

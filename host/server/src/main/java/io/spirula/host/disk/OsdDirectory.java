@@ -93,8 +93,12 @@ public record OsdDirectory(Path path) {
     }
 
     /** Deletes the key and the store. Returns false, and deletes nothing, unless they are those of this OSD. */
-    public boolean erase(Uuid uuid) throws IOException {
-        if (!DiskDirectory.read(path.resolve("fsid")).map(String::strip).equals(Optional.of(uuid.toString()))) {
+    public boolean erase(int osd, Uuid uuid) throws IOException {
+        if (!DiskDirectory.read(path.resolve("whoami")).orElse("").strip().equals(Integer.toString(osd))
+                || !DiskDirectory.read(path.resolve(UUID))
+                        .orElse(uuid.toString())
+                        .strip()
+                        .equals(uuid.toString())) {
             return false;
         }
         Optional<Path> database =

@@ -3,124 +3,159 @@ package io.spirula.it.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.interop.Await;
+import io.spirula.it.support.Prerequisites;
 import io.spirula.it.support.Tier;
 import io.spirula.it.tier.SystemTest;
 import java.io.IOException;
-import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Builds a cluster from the Debian package by the commands of docs/operate/operations.md, and upgrades it while it is
- * used. The third host loses its power while it installs the package, and returns. With more than three hosts
- * ({@code -Dspirula.it.hosts=5}), the same happens to the fourth, which is lost for good.
+ * Builds a cluster of whole hosts over ssh, as docs/operate/server.md says, and takes it through faults of its hosts
+ * and an upgrade, under a {@link CheckedLoad}.
  */
 @SystemTest
 @Tag(Tier.Nightly.HOSTS)
 class DeploymentTest {
-    private static final int HOSTS = Integer.getInteger("spirula.it.hosts", 3);
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
-    private static final String NEXT = "999";
     private static final String UPGRADE = "spirula upgrade /root/next.deb --wait 120";
 
-    /**
-     * Writes objects, compares them and removes them, until there is a file /tmp/stop. Ends with code 1 after the first
-     * failure. It uses a copy of the program, because the package is replaced on its host, too.
-     */
-    private static final String LOAD = """
-        cp -a /usr/lib/spirula /tmp/client
-            export SPIRULA_JAVA_OPTS=-XX:TieredStopAtLevel=1
-        bench() { /tmp/client/bin/rados -p data "$@"; }
-        while bench bench 8 write -b 4096 -t 2 --no-cleanup && bench bench 600 seq -t 8 && bench cleanup; do
-          [ -e /tmp/stop ] && touch /tmp/stopped && break
-        done
-        [ -e /tmp/stopped ]""";
+    private final HostLab lab;
+    private CheckedLoad load;
+
+    DeploymentTest() throws IOException {
+        Prerequisites.installed("iptables", "iptables");
+        lab = HostLab.require();
+    }
+
+    @AfterEach
+    void destroy() throws IOException {
+        if (load != null) {
+            load.close();
+        }
+        lab.close();
+    }
 
     @Test
-    void aHostThatIsLostInTheMiddleStopsAnUpgradeAndClientsNoticeNothing() throws IOException {
-        try (HostLab lab = HostLab.require()) {
-            create(lab);
-            lab.run(1, "ceph osd pool create data 8 && ceph osd pool application enable data test")
-                    .ok();
-            lab.run(1, "spirula add-mds h1 && spirula add-mds h2 && ceph fs volume create home")
-                    .ok();
-            lab.run(1, "ceph fs subvolume create home shop").ok();
-            lab.copyNextVersion(1, NEXT, "/root/next.deb");
-            lab.startInBackground(1, LOAD, "/tmp/load");
+    void noEventStopsAClientOrLosesAWrite() {
+        String disk = lab.disk();
+        List.of(1, 2, 3).parallelStream()
+                .forEach(host -> lab.install(host, host == 2 ? new String[] {disk} : new String[0]));
+        lab.run(1, """
+            set -e
+            spirula bootstrap 10.99.0.1
+            ceph config set global public_network 10.99.0.0/24
+            ceph config set global osd_heartbeat_grace 10
+            spirula add-host 10.99.0.2
+            spirula add-host 10.99.0.3
+            spirula add-osd h1 /srv/osd
+            spirula add-osd h2 %s
+            spirula add-osd h3 /srv/osd
+            spirula add-gateway h1""".formatted(disk)).ok();
+        load = new CheckedLoad(lab, "", "http://10.99.0.1:7480");
 
-            upgradeAndLose(lab, 3);
-            lab.lab("start", "3").ok();
-            if (HOSTS > 3) {
-                upgradeAndLose(lab, 4);
-                lab.startInBackground(1, "spirula remove-host h4", "/tmp/removal");
-                assertThat(end(lab, "/tmp/removal")).endsWith("code 0\n");
-            }
-            lab.startInBackground(1, UPGRADE, "/tmp/upgrade");
-            assertThat(end(lab, "/tmp/upgrade")).endsWith("code 0\n");
-            assertThat(lab.run(1, "spirula status").ok().out().lines())
-                    .filteredOn(line -> line.matches("h\\d+ .*"))
-                    .hasSize(HOSTS > 3 ? HOSTS - 1 : HOSTS)
-                    .allMatch(line -> line.matches(".* " + NEXT + " +(mon|osd).*"));
-            awaitHealth(lab);
-            assertThat(lab.run(1, "ceph fs subvolume ls home").ok().out()).contains("shop");
-            lab.run(1, "touch /tmp/stop").ok();
-            assertThat(end(lab, "/tmp/load"))
-                    .contains("Total writes made", "Total reads made")
-                    .endsWith("code 0\n");
-        }
+        load.event("a floating address", this::floatingAddress);
+        load.event("a firewalled OSD", this::firewalledOsd);
+        load.event("a killed gateway", this::killedGateway);
+        load.event("a reinstallation", () -> reinstallation(disk));
+        load.event("a disk moves to a new host", () -> movedDisk(disk));
+        load.event("an upgrade during which a host loses its power", this::upgrade);
+
+        load.check();
     }
 
-    private static void create(HostLab lab) {
-        long start = System.nanoTime();
-        lab.start(HOSTS);
-        // The optimizing compiler would take 40 % of the daemons' time. The third host keeps the package's settings.
-        for (int host = 1; host <= 2; host++) {
-            lab.run(host, "echo SPIRULA_JAVA_OPTS=-XX:TieredStopAtLevel=1 >> /etc/default/ceph")
-                    .ok();
-        }
-        lab.run(1, "spirula bootstrap 10.99.0.1").ok();
-        for (int host = 2; host <= HOSTS; host++) {
-            lab.run(1, "spirula add-host 10.99.0." + host).ok();
-        }
-        for (int host = 1; host <= HOSTS; host++) {
-            lab.run(1, "spirula add-osd h" + host + " /srv/osd").ok();
-        }
-        awaitHealth(lab);
-        System.out.printf(
-                "from the start of %d hosts to HEALTH_OK: %d s%n",
-                HOSTS, Duration.ofNanos(System.nanoTime() - start).toSeconds());
+    private void floatingAddress() {
+        lab.run(3, "ip address add 10.99.0.100/24 dev host0").ok();
+        String upFrom = entryOf("osd.2").replaceFirst("(?s).*( up_from \\d+ ).*", "$1");
+        lab.run(3, "systemctl restart spirula").ok();
+        String after = Await.that(
+                "osd.2 is up again",
+                CheckedLoad.PATIENCE,
+                () -> entryOf("osd.2"),
+                entry -> entry.startsWith("osd.2 up") && !entry.contains(upFrom));
+        assertThat(after).contains("10.99.0.3:").doesNotContain("10.99.0.100");
+        lab.run(3, "ip address del 10.99.0.100/24 dev host0").ok();
     }
 
-    private static void awaitHealth(HostLab lab) {
-        Await.that("healthy", () -> lab.run(1, "ceph health").out(), "HEALTH_OK\n"::equals);
+    private void firewalledOsd() {
+        firewall("--append");
+        assertThat(load.awaitHealth("OSD_UNREACHABLE")).contains("osd.2", "h3");
+        load.awaitWrites();
+        assertThat(entryOf("osd.2")).startsWith("osd.2 down");
+        firewall("--delete");
     }
 
-    /** Starts the upgrade, and kills a host as soon as it unpacks the package. */
-    private static void upgradeAndLose(HostLab lab, int host) {
-        lab.startInBackground(1, UPGRADE, "/tmp/upgrade");
-        // The host itself watches the output, because the pauses between queries could miss the moment.
-        String watch = "timeout 240 sh -c 'until grep -qE \"h%d: install|code \" /tmp/upgrade; do sleep 0.1; done'"
-                .formatted(host);
+    private void firewall(String action) {
+        lab.lab("net", "3", "iptables", action, "INPUT", "-p", "tcp", "--dport", "6800:7300", "-j", "DROP")
+                .ok();
+    }
+
+    private void killedGateway() {
+        load.run("spirula add-gateway h3 --port 8000");
+        assertThat(lab.run(3, "ss -ltn").out()).contains(":8000");
+        // The unit would restart a gateway that was only killed.
+        lab.run(3, "systemctl mask --runtime ceph-radosgw@rgw.h3 && systemctl kill --signal KILL ceph-radosgw@rgw.h3")
+                .ok();
+        assertThat(load.awaitHealth("RGW_DOWN")).contains("h3");
+        lab.run(3, "systemctl unmask --runtime ceph-radosgw@rgw.h3").ok();
+        load.run("spirula add-gateway h3");
+    }
+
+    private void reinstallation(String disk) {
+        lab.lab("erase", "2").ok();
+        lab.install(2, disk);
+        load.awaitHealth("OSD_HOST_DOWN");
+        load.run("spirula add-host 10.99.0.2");
+        assertThat(load.run("spirula activate h2")).contains("h2: start osd.1");
+    }
+
+    private void movedDisk(String disk) {
+        lab.install(4, disk);
+        load.run("spirula add-host 10.99.0.4");
+        assertThat(load.refusal("spirula activate h4")).contains("osd.1, which is up on another host");
+        lab.run(2, "systemctl stop spirula && umount " + disk + " && systemctl start spirula")
+                .ok();
         Await.that(
-                "h" + host + " is upgraded",
-                PATIENCE,
-                () -> lab.run(1, watch + "; cat /tmp/upgrade").out(),
-                text -> text.contains("h" + host + ": install") || text.contains("code "));
-        lab.run(host, """
-            timeout 60 sh -c 'while dpkg-query -W -f "\\${Version} \\${db:Status-Status}" spirula \\
-              | grep -v ^999 | grep -qE " (installed|half-configured)"; do :; done'""");
-        lab.lab("kill", Integer.toString(host)).ok();
-
-        assertThat(end(lab, "/tmp/upgrade")).contains("h" + host + ": install").endsWith("code 1\n");
-        assertThat(lab.run(1, UPGRADE).err()).contains("h" + host + " does not answer");
+                "osd.1 is down", CheckedLoad.PATIENCE, () -> entryOf("osd.1"), entry -> entry.startsWith("osd.1 down"));
+        assertThat(load.run("spirula activate h4")).contains("h4: start osd.1");
+        assertThat(load.run("ceph osd ls-tree h4")).isEqualTo("1\n");
+        load.run("spirula remove-host h2");
     }
 
-    /** Waits for the end of a command on the first host, and returns its output. */
-    private static String end(HostLab lab, String output) {
-        return Await.that(
-                "the end of " + output,
-                PATIENCE,
-                () -> lab.run(1, "cat " + output).out(),
-                t -> t.contains("code "));
+    private void upgrade() {
+        lab.copyNextVersion(1, "999", "/root/next.deb");
+        assertThat(load.refusal("head -c 50M /root/next.deb > /root/cut.deb; spirula upgrade /root/cut.deb"))
+                .contains("cut.deb");
+        load.run("""
+            mkdir -p /tmp/other/DEBIAN
+            dpkg-deb --field /root/next.deb | sed 's/^Architecture: .*/Architecture: s390x/' > /tmp/other/DEBIAN/control
+            dpkg-deb --build /tmp/other /root/other.deb""");
+        assertThat(load.refusal("spirula upgrade /root/other.deb")).contains("s390x");
+
+        lab.startInBackground(1, UPGRADE, "/tmp/upgrade");
+        lab.run(3, "timeout 200 sh -c 'until [ -e /usr/lib/spirula/bin/ceph.dpkg-new ] || ! pgrep java; do :; done'");
+        lab.lab("kill", "3").ok();
+        assertThat(Await.that(
+                        "the upgrade ends",
+                        CheckedLoad.PATIENCE,
+                        () -> load.run("cat /tmp/upgrade"),
+                        text -> text.contains("code ")))
+                .contains("h3: install")
+                .doesNotContain("restart with")
+                .endsWith("code 1\n");
+        load.awaitWrites();
+
+        lab.lab("start", "3").ok();
+        load.awaitHealth("HEALTH_OK");
+        assertThat(load.run(UPGRADE)).contains("all hosts have version 999");
+    }
+
+    private String entryOf(String osd) {
+        return load.run("ceph osd dump")
+                .lines()
+                .filter(line -> line.startsWith(osd + " "))
+                .findFirst()
+                .orElse("");
     }
 }

@@ -69,7 +69,14 @@ final class HostLab implements AutoCloseable {
         lab(Stream.concat(Stream.of("start", number), Stream.of(devices)).toArray(String[]::new))
                 .ok();
         lab("copy", number, packageFile.toString(), "/root/spirula.deb").ok();
-        lab("run", number, "dpkg", "--install", "/root/spirula.deb").ok();
+        // The optimizing compiler would take 40 % of the daemons' time.
+        run(host, """
+            set -e
+            dpkg --install /root/spirula.deb
+            echo SPIRULA_JAVA_OPTS=-XX:TieredStopAtLevel=1 >> /etc/default/ceph
+            printf '[Service]\\nEnvironment=SPIRULA_JAVA_OPTS=-XX:TieredStopAtLevel=1\\n' |
+              install -D -m 644 /dev/stdin /etc/systemd/system/spirula.service.d/compiler.conf
+            systemctl daemon-reload""").ok();
     }
 
     /**

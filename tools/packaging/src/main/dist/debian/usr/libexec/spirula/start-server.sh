@@ -25,7 +25,7 @@ if ! [ -e /etc/dpkg/dpkg.cfg.d/spirula ] &&
   fail "a purge of the removed package ceph-common would delete /etc/ceph with the cluster's keys:" \
     "purge it first, as docs/operate/install.md describes"
 fi
-if [ -e $settings ] && ! grep -q -- --home $settings; then
+if grep -qs '^SPIRULA_DISKS=' $settings && ! grep -q -- --home $settings; then
   fail "it has a server with its own disks in $settings: let that join with a token, or delete the file"
 fi
 own="$(hostname -I 2> /dev/null || true)"
@@ -53,10 +53,16 @@ else
   # A separate monitor has its key in ceph.conf.
   configured=$(sed -n 's/^[[:space:]]*wrapping[_ -]key *= *\([^#;]*\).*/\1/p' /etc/ceph/ceph.conf | tail -n 1)
   key=$(echo "${configured:-$key}" | tr -d ' ')
+  # The operator may have prepared settings, such as the server's memory.
+  fixed='--home --no-gateway --conf /etc/ceph/ceph.conf'
+  options=$(sed -n 's/^SPIRULA_OPTIONS=//p' $settings 2> /dev/null | tail -n 1 | tr -d "\"'" |
+    sed "s|$fixed||; s| *--wrapping-key [^ ]*||; s|^ *||")
+  others=$(grep -svE '^(SPIRULA_(DISKS|OPTIONS|JOIN_TOKEN)=|$)' $settings || true)
   install -m 600 /dev/stdin $settings << END
 SPIRULA_DISKS=$home
-SPIRULA_OPTIONS="--home --no-gateway --conf /etc/ceph/ceph.conf${key:+ --wrapping-key $key}"
+SPIRULA_OPTIONS="$fixed${options:+ $options}${key:+ --wrapping-key $key}"
 ${token:+SPIRULA_JOIN_TOKEN=$token}
+$others
 END
   credentials=$(echo "$key" | tr , '\n' | sed -n 's|^credential:\(.*\)|LoadCredentialEncrypted=\1:/etc/credstore.encrypted/\1|p')
   if [ -n "$credentials" ]; then
