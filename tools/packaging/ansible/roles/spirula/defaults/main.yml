@@ -24,5 +24,5 @@ spirula_monitor: "{{ 'mons' in group_names }}"
 # Options for the monitors' configuration database, by section: {global: {cluster_network: 10.98.0.0/24}}
 spirula_config: "{{ ceph_conf_overrides | default({}) }}"
 
-# Further arguments of 'spirula upgrade', such as [--interrupt-clients].
+# Further arguments of 'spirula upgrade', such as [--interrupt-clients], which also lets separate daemons stop.
 spirula_upgrade_options: []

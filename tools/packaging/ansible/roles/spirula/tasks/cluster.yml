@@ -1,17 +1,18 @@
 # Runs on the administrator's host. Each command completes the work of an interrupted run.
 
-- name: Know the hosts' ssh keys
-  ansible.builtin.known_hosts:
-    name: "{{ item.address }}"
-    key: "{{ item.address }} ssh-ed25519 {{ item.ssh_key }}"
-  loop: "{{ spirula_hosts }}"
+- name: Install the package on one host after the other, where that restarts daemons
+  ansible.builtin.include_tasks: restart-host.yml
+  loop: "{{ spirula_hosts | selectattr('restarting_units') | list }}"
   loop_control:
-    label: "{{ item.name }}"
+    loop_var: spirula_member
+    label: "{{ spirula_member.name }}"
+  when: hostvars[spirula_member.host].spirula_installed.stdout == 'outdated'
 
 - name: Create the cluster
   ansible.builtin.command:
     argv: [spirula, bootstrap, "{{ spirula_host.address }}"]
-  changed_when: not spirula_host.has_monitor
+  when: not spirula_host.has_monitor
+  changed_when: true
 
 - name: Read the options
   ansible.builtin.command: ceph config dump --format json
@@ -35,21 +36,31 @@
   changed_when: spirula_new_options.stdout != spirula_options.stdout
   when: spirula_config | length > 0
 
-# This comes first, so that an older package can be installed while daemons fail with a newer one.
-- name: Upgrade the hosts that have another version
+# This comes first, because a host can join only with the version that the cluster runs.
+- name: Restart the servers that have a new package
   ansible.builtin.command:
-    argv: "{{ ['spirula', 'upgrade', '/var/cache/spirula.deb'] + spirula_upgrade_options }}"
+    argv: "{{ ['spirula', 'upgrade'] + spirula_upgrade_options }}"
+  when: spirula_hosts | selectattr('has_server') | list | length > 0
   register: spirula_upgrade
-  changed_when: "': install ' in spirula_upgrade.stdout"
+  changed_when: "': restart with ' in spirula_upgrade.stdout"
 
-- name: Add the hosts
+# For a server that runs, the command needs neither ssh nor a token.
+- name: Complete the hosts that have a server
   ansible.builtin.command:
-    argv: "{{ ['spirula', 'add-host', item.address] + (['--monitor'] if item.wants_monitor else []) }}"
-  loop: "{{ spirula_hosts[1:] }}"
+    argv: "{{ ['spirula', 'add-host', item.address] + (['--monitor'] if spirula_lacks_monitor | bool else []) }}"
+  vars:
+    spirula_lacks_monitor: "{{ item.wants_monitor and not item.has_monitor }}"
+  loop: "{{ spirula_hosts | selectattr('has_server') | list }}"
   loop_control:
     label: "{{ item.name }}"
-  register: spirula_added
-  changed_when: not item.is_configured or (not item.has_monitor and 'start a monitor' in spirula_added.stdout)
+  changed_when: spirula_lacks_monitor | bool
+
+- name: Add the other hosts, one after the other
+  ansible.builtin.include_tasks: join.yml
+  loop: "{{ spirula_hosts[(0 if spirula_host.has_monitor else 1):] | rejectattr('has_server') | list }}"
+  loop_control:
+    loop_var: spirula_member
+    label: "{{ spirula_member.name }}"
 
 - name: Add the OSDs
   ansible.builtin.command:

@@ -1,20 +1,31 @@
-# The hosts get the package and an ssh key. Then one of them, the administrator's host, runs 'spirula' for all.
+# The hosts get the package. Then one of them, the administrator's host, starts the servers and gives the orders.
 
 - name: Check the play
   ansible.builtin.assert:
     that:
       - spirula_package is defined
       - ansible_play_batch == ansible_play_hosts
-    fail_msg: Set spirula_package to the .deb file, and do not use 'serial' ('spirula' upgrades host by host).
+    fail_msg: Set spirula_package to the .deb file, and do not use 'serial' (the manager restarts host by host).
     quiet: true
   run_once: true
   any_errors_fatal: true
 
 - name: Look at the hosts
   ansible.builtin.shell: |
-    [ "$(dpkg-query --show --showformat '${db:Status-Status}' spirula)" = installed ] && echo installed
-    [ -e /etc/ceph/ceph.conf ] && ! [ -e /etc/ceph/ceph.conf.bootstrap ] && echo configured
-    [ -e /etc/ceph/ceph.client.admin.keyring ] && ls /var/lib/ceph/mon/*/done > /dev/null && echo monitor
+    home=/var/lib/ceph settings=/etc/default/spirula
+    dpkg-query --show --showformat '${db:Status-Status}' spirula | grep -qvxE 'not-installed|config-files' &&
+      echo packaged
+    [ -e $home/spirula.label ] && echo server && echo configured
+    ls -d $home/mon/ceph-* > /dev/null && echo configured && [ -e /etc/ceph/ceph.client.admin.keyring ] && echo monitor
+    grep -qE '^[[:space:]]*(fsid|mon[_ ]host) *=' /etc/ceph/ceph.conf && echo configured
+    # An interrupted bootstrap leaves settings with a home and without a token.
+    [ -e $settings ] && { ! grep -q -- --home $settings || grep -q SPIRULA_JOIN_TOKEN $settings; } && echo configured
+    # A package restarts the running daemons, unless a server has them that keeps its files.
+    { [ -e /usr/libexec/spirula/keep-release.sh ] && systemctl is-enabled --quiet spirula; } ||
+      systemctl list-units --state active,activating --plain --no-legend 'ceph-*@*.service' spirula.service |
+      sed 's/\.service .*//; s/^/unit /'
+    sed -nE 's/.*--wrapping-key ([^" ]+).*/key \1/p; s/^[[:space:]]*wrapping[_ -]key *= *([^#;]+).*/key \1/p' \
+      $settings /etc/ceph/ceph.conf
     true
   register: spirula_state
   changed_when: false
@@ -33,8 +44,10 @@
            + (['--block.db', spirula_db_device] if spirula_db_device else []) }}
       wants_monitor: "{{ spirula_monitor | bool }}"
       has_monitor: "{{ 'monitor' in spirula_state.stdout_lines }}"
+      has_server: "{{ 'server' in spirula_state.stdout_lines }}"
       is_configured: "{{ 'configured' in spirula_state.stdout_lines }}"
-      ssh_key: "{{ ansible_facts.ssh_host_key_ed25519_public }}"
+      restarting_units: "{{ spirula_state.stdout | regex_findall('(?m)^unit (.+)$') }}"
+      wrapping_key: "{{ (spirula_state.stdout | regex_findall('(?m)^key (.+)$') + ['']) | first | trim }}"
 
 - name: Put hosts with monitors first
   ansible.builtin.set_fact:
@@ -50,9 +63,17 @@
           and not spirula_hosts | selectattr('is_configured') | list)
     fail_msg: >-
       No host of this run has a monitor. Include one that has. A new cluster is created only without --limit, if all
-      hosts answer and none has an /etc/ceph/ceph.conf.
+      hosts answer and none belongs to a cluster.
     quiet: true
   run_once: true
+  any_errors_fatal: true
+
+# The package would replace the daemons of upstream Ceph.
+- name: Refuse hosts of another installation
+  ansible.builtin.assert:
+    that: "'packaged' in spirula_state.stdout_lines or not spirula_host.is_configured"
+    fail_msg: This host belongs to a cluster, and lacks Spirula's package. Install that yourself, or leave the host out.
+    quiet: true
   any_errors_fatal: true
 
 - name: Copy the package
@@ -60,44 +81,32 @@
     src: "{{ spirula_package }}"
     dest: /var/cache/spirula.deb
     mode: "0644"
-  when: inventory_hostname == spirula_hosts[0].host or 'installed' not in spirula_state.stdout_lines
   any_errors_fatal: true
 
-# Hosts of the cluster get a package only from 'spirula upgrade', because it restarts their daemons.
-- name: Install the package on new hosts
-  ansible.builtin.command: >-
-    apt-get install --yes --no-install-recommends -o DPkg::Lock::Timeout=600 /var/cache/spirula.deb openssh-client
+- name: Compare it with the installed one
+  ansible.builtin.shell: |
+    wanted="installed $(dpkg-deb --field /var/cache/spirula.deb Version)"
+    [ "$(dpkg-query --show --showformat '${db:Status-Status} ${Version}' spirula)" = "$wanted" ] &&
+      [ -e /usr/libexec/spirula/start-server.sh ] || echo outdated
+  register: spirula_installed
+  changed_when: false
+  check_mode: false
+
+- name: Install the package where that restarts nothing
+  ansible.builtin.command: "{{ spirula_apt }} --reinstall --allow-downgrades /var/cache/spirula.deb"
   environment:
     DEBIAN_FRONTEND: noninteractive
-  when: "'installed' not in spirula_state.stdout_lines and not spirula_host.is_configured"
+  when: spirula_installed.stdout == 'outdated' and not spirula_host.restarting_units
   changed_when: true
   any_errors_fatal: true
 
 - name: Install cryptsetup
   ansible.builtin.command:
-    cmd: apt-get install --yes --no-install-recommends -o DPkg::Lock::Timeout=600 cryptsetup-bin
+    cmd: "{{ spirula_apt }} cryptsetup-bin"
     creates: /sbin/cryptsetup
   environment:
     DEBIAN_FRONTEND: noninteractive
   when: spirula_dmcrypt | bool and spirula_devices | length > 0
-  any_errors_fatal: true
-
-- name: Create the administrator's ssh key
-  ansible.builtin.user:
-    name: root
-    generate_ssh_key: true
-    ssh_key_type: ed25519
-  register: spirula_root
-  when: inventory_hostname == spirula_hosts[0].host
-  any_errors_fatal: true
-
-- name: Accept that key
-  ansible.builtin.lineinfile:
-    path: /root/.ssh/authorized_keys
-    line: "{{ hostvars[spirula_hosts[0].host].spirula_root.ssh_public_key }}"
-    create: true
-    mode: "0600"
-  when: not ansible_check_mode
   any_errors_fatal: true
 
 - name: Run the cluster

@@ -39,7 +39,7 @@ class AnsibleTest {
 
             assertThat(lab.playbook(inventory, "--limit", "osds"))
                     .contains("No host of this run has a monitor", "exit code 2");
-            assertThat(lab.playbook(inventory)).contains("exit code 0");
+            assertThat(lab.playbook(inventory, "-v")).contains("exit code 0").doesNotContain("spirula1-");
             assertThat(lab.run(1, "spirula status").ok().out())
                     .containsPattern("h1 .* mon.h1\n")
                     .containsPattern("h2 .* mon.h2 osd.0\n");
