@@ -1,15 +1,14 @@
-"""A cluster that `spirula` installs on hosts of the lab, with the commands of docs/operate/operations.md."""
+"""A cluster on hosts of the lab. Its methods create the separate daemons of release 0.2, with that one's programs."""
 import os
 
 from harness.checks import until
 from harness.cluster import Cluster
 from harness.local_cluster import LocalCluster
-from harness.ports import listens
 
 from .lab import PATIENCE
 from .threads import each
 
-S3_PORT, GATEWAY_METRICS_PORT = 7480, 9926
+S3_PORT = 7480
 MODES = [f"ms_{who}{role}_mode" for who in ("", "mon_") for role in ("cluster", "service", "client")]
 SETTINGS = dict.fromkeys(MODES, "secure") | {
     "osd_pool_default_pg_autoscale_mode": "off",
@@ -90,24 +89,3 @@ class Deployment(LocalCluster):
 
     def create_osds(self):
         each(lambda host: self.spirula("add-osd", host.name, *(host.disks() or ["/srv/osd"])), self.hosts)
-
-    def create_gateway(self, host):
-        name, caps = f"client.rgw.{host.name}", ["mon", "profile rgw", "osd", "profile rgw", "mgr", "profile rgw"]
-        host.run("install", "-o", "ceph-rgw", "-m", "600", "/dev/null", keyring := f"/etc/ceph/ceph.{name}.keyring")
-        host.append(keyring, self.command("auth get-or-create", entity=name, caps=caps))
-        host.append("/etc/ceph/ceph.conf", f"[{name}]\nexporter http port = {GATEWAY_METRICS_PORT}\n")
-        host.run("systemctl", "enable", "--now", f"ceph-radosgw@rgw.{host.name}")
-        until(f"the gateway of {host.name} listens", lambda: listens(S3_PORT, host.address), PATIENCE)
-
-    def scrape_targets(self):
-        """Returns the part of Prometheus's job that finds the daemons."""
-        return {
-            "http_sd_configs": [
-                {"url": f"http://{host.address}:9283/sd/prometheus/sd-config", "refresh_interval": "30s"}
-                for host in self.hosts
-            ],
-            "static_configs": [
-                {"targets": [f"{host.address}:{GATEWAY_METRICS_PORT}"], "labels": {"instance": f"{host.name}:rgw"}}
-                for host in self.gateways
-            ],
-        }

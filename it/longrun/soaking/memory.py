@@ -14,7 +14,6 @@ from . import servers
 from .threads import each
 
 TOLERATED_GROWTH, TOLERATED_LIVE_MIB = 1.1, 12
-KINDS, SERVER = ["leading monitor and manager", "OSD", "active MDS", "gateway"], "the leading server"
 JCMD = "/usr/lib/spirula/lib/runtime/bin/jcmd", "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC"
 KEPT_CLASSES = 60
 
@@ -98,15 +97,9 @@ class Memory:
         expect(len(active) == 1 and None not in active, f"no MDS was active in the whole second half: {active}")
         return active.pop()[0]
 
-    def survivors_of(self, kind):
-        if kind == SERVER:
-            expect(self.leader() == self.active_mds(), "the leading monitor's server has not had the active MDS")
-            prefix = f"{servers.UNIT} on {self.leader()}"
-        elif kind == "active MDS":
-            prefix = f"ceph-mds@{self.active_mds()}"
-        else:
-            prefix = {"OSD": "ceph-osd", "gateway": "ceph-radosgw"}.get(kind, f"ceph-mon@{self.leader()}")
-        found = [process for process in self.survivors() if title(process).startswith(prefix)]
+    def leading_server(self):
+        expect(self.leader() == self.active_mds(), "the leading monitor's server has not had the active MDS")
+        found = [process for process in self.survivors() if process[:2] == (self.leader(), servers.UNIT)]
         expect(found, "no such process has lived through the second half")
         return found
 
@@ -116,21 +109,21 @@ class Memory:
         expect(len(late) >= 3, "the second half is too short")
         return late, len(late) // 3
 
-    def check_resident(self, kind):
+    def check_resident(self):
         """Compares the peak in the first third of the second half with the peak in its rest."""
         peaks = {}
-        for process in self.survivors_of(kind):
+        for process in self.leading_server():
             late, third = self.second_half(self.resident[process])
             peaks[title(process)] = peak(late[:third]), peak(late[third:])
         return judge(peaks)
 
-    def check_live(self, kind):
+    def check_live(self):
         """Compares the least sample in the first third of the second half with that in its last third.
 
         Requests in flight, pooled buffers and memtables add a varying amount to each sample. A leak raises them all.
         """
         floors = {}
-        for process in self.survivors_of(kind):
+        for process in self.leading_server():
             for part, samples in (("heap", self.heap), ("native memory", self.native)):
                 late, third = self.second_half(samples[process])
                 floors[f"{part} of {title(process)}"] = floor(late[:third]), floor(late[-third:])

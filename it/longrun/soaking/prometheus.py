@@ -11,8 +11,6 @@ from harness.processes import spawn
 from .lab import PATIENCE
 
 RULES = "/etc/prometheus/ceph/ceph_default_alerts.yml"
-# Ceph has no rule for a gateway that is down.
-GATEWAY_RULE = "groups: [{name: rgw, rules: [{alert: GatewayDown, expr: 'up{instance=~\".*:rgw\"} == 0', for: 10s}]}]"
 CLUSTER_SERIES = r".*:mon\..*;ceph_(cluster|daemon|health|mgr|mon_metadata|mon_quorum|num|osd|pg|pool|rbd).*"
 
 
@@ -26,7 +24,7 @@ def configuration(cluster):
         ],
     }
     intervals = {"scrape_interval": "5s", "evaluation_interval": "5s"}
-    return json.dumps({"global": intervals, "rule_files": ["ceph.yml", "gateway.yml"], "scrape_configs": [job]})
+    return json.dumps({"global": intervals, "rule_files": ["ceph.yml"], "scrape_configs": [job]})
 
 
 class Prometheus:
@@ -34,7 +32,7 @@ class Prometheus:
         os.mkdir(directory)
         with open(RULES) as f:
             rules = re.sub(r"(?m)^(\s*for:).*", r"\1 10s", f.read())
-        for name, text in (("ceph", rules), ("gateway", GATEWAY_RULE), ("prometheus", configuration(cluster))):
+        for name, text in (("ceph", rules), ("prometheus", configuration(cluster))):
             with open(f"{directory}/{name}.yml", "w") as f:
                 f.write(text)
         self.port = free_port()

@@ -1,8 +1,8 @@
 """Decides which fault hits which host, and counts them.
 
-The first host has a daemon of each kind, and its monitor leads. It gets all its faults at the start, so that its
-processes are warm at half time and live to the end. The other hosts then get round after round. In the first third of
-the time, an MDS is made the active one before it is hit. Afterwards the first host's MDS stays active.
+The monitor of the first host leads. That host gets all its faults at the start, so that its server is warm at half
+time and lives to the end. The other hosts then get round after round. In the first third of the time, an MDS is made
+the active one before it is hit. Afterwards the first host's MDS stays active.
 """
 import collections
 import time
@@ -48,7 +48,7 @@ class Schedule:
     def inject(self, fault, host):
         if time.monotonic() >= self.third:
             self.cluster.activate_mds(self.first)
-        elif host in self.cluster.mds_hosts and fault in {"mds", *WHOLE_HOST}:
+        elif fault in WHOLE_HOST:
             self.cluster.activate_mds(host)
         say(title(fault, host))
         is_late = time.monotonic() >= self.half

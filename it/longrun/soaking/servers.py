@@ -78,13 +78,8 @@ class Servers(Deployment):
         is_spread = len(self.hosts) == 1 or pools == {(len(self.hosts), "host")}
         return is_spread and len(self.ask("status")["quorum"]) == self.monitors()
 
-    def create_osds(self):
-        """Does nothing, because a server makes an OSD of each disk."""
-
-    def create_gateway(self, host):
-        """Does nothing, because each server has a gateway."""
-
     def scrape_targets(self):
+        """Returns the part of Prometheus's job that finds the servers."""
         return {"static_configs": [{"targets": [f"{host.address}:{METRICS_PORT}" for host in self.hosts]}]}
 
 

@@ -5,8 +5,6 @@ import shutil
 from harness.console import say
 
 from . import balance
-from .deployment import Deployment
-from .east import East
 from .lab import Lab
 from .servers import EastServers, Servers
 from .threads import each
@@ -17,10 +15,9 @@ ONE_COPY = {"osd_pool_default_size": 1, "osd_pool_default_min_size": 1}
 
 
 class Testbed:
-    """Each host runs separate daemons, or `spirula server` if `has_servers` is true."""
+    """The arguments `east` and `west` are the classes of the clusters."""
 
-    def __init__(self, directory, has_servers=False):
-        east, west = (EastServers, Servers) if has_servers else (East, Deployment)
+    def __init__(self, directory, east=EastServers, west=Servers):
         self.lab = Lab(f"{directory}/lab")
         self.east = east(f"{directory}/east", self.lab.hosts[:3])
         self.west = west(f"{directory}/west", self.lab.hosts[3:], self.lab.hosts[3:], ONE_COPY)
@@ -36,10 +33,8 @@ class Testbed:
         each(lambda host: host.install(package), self.lab.hosts)
         say("the package is installed")
         each(lambda cluster: cluster.create_monitors(), self.clusters)
-        say("the monitors run")
+        say("the servers run")
         self.wiretap = Wiretap()
-        each(lambda cluster: cluster.create_osds(), self.clusters)
-        say("the OSDs run")
         self.connect()
         each(lambda step: step(), [self.create_pools, self.create_zones])
         self.east.await_balance()
@@ -51,7 +46,6 @@ class Testbed:
         say("the pools and the file system exist")
 
     def create_zones(self):
-        each(lambda cluster: each(cluster.create_gateway, cluster.gateways), self.clusters)
         self.zones.start()
         say("the zones replicate")
 

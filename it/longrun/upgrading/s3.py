@@ -1,13 +1,13 @@
 """A store of encrypted S3 objects, behind the failover that a proxy gives to the gateways of a zone."""
 import collections
 import contextlib
+import http.client
 import random
 import threading
 
 import botocore.exceptions
 
 from harness.checks import expect, until
-from harness.ports import listens
 from harness.processes import is_running
 from harness.sites import CLIENT
 
@@ -32,7 +32,7 @@ Process = collections.namedtuple("Process", "host pid s3")
 
 
 class Proxy:
-    """Sends each request to a gateway that runs.
+    """Sends each request to a gateway that is ready. An upgraded one is not while one of release 0.2 runs.
 
     A request is repeated only if it gets no answer and the process of its gateway ends. The repetition waits for that
     end, so the first attempt cannot take effect later. Any answer with an error is a failure.
@@ -45,7 +45,7 @@ class Proxy:
         with self.lock:
             self.processes = {host: process for host, process in self.processes.items() if is_running(process.pid)}
             for host in self.hosts:
-                if host not in self.processes and listens(S3_PORT, host.address):
+                if host not in self.processes and is_ready(host):
                     if pid := host.daemons().get(f"ceph-radosgw@rgw.{host.name}"):
                         s3 = CLIENT.boto3_client(S3_PORT, host.address, read_timeout=PATIENCE, tcp_keepalive=True)
                         self.processes[host] = Process(host, pid, s3)
@@ -125,6 +125,15 @@ class EncryptedKeys(Keys):
             if all(kept.get(item) != version for kept in self.versions.values()):
                 target = self.key(item) | {"VersionId": version}
                 self.ask(lambda s3, target=target: s3.delete_object(**target))
+
+
+def is_ready(host):
+    with contextlib.closing(http.client.HTTPConnection(host.address, S3_PORT, timeout=5)) as connection:
+        try:
+            connection.request("GET", "/minio/health/ready")
+            return connection.getresponse().status == 200
+        except (OSError, http.client.HTTPException):
+            return False
 
 
 def encryption(item):

@@ -9,6 +9,7 @@ from harness.ports import listens
 
 from scrubs import deep_scrub
 from soaking.deployment import S3_PORT, Deployment
+from soaking.east import East
 from soaking.lab import PATIENCE
 from soaking.testbed import ONE_COPY, Testbed
 from soaking.threads import each
@@ -30,7 +31,7 @@ VERSIONED_BUCKET = "versions"
 
 class Sites(Testbed):
     def __init__(self, directory):
-        super().__init__(directory)
+        super().__init__(directory, East, Deployment)
         self.east.settings, self.west.settings = SETTINGS, SETTINGS | ONE_COPY
 
     def create(self, package, cache):
@@ -83,7 +84,7 @@ class Sites(Testbed):
         """Finds the daemons that have ended with an error. systemd hides them, because it starts them again."""
         for host in self.lab.hosts:
             journal = host.run("journalctl", "--merge", "--identifier=systemd", errors="replace")
-            failures = re.findall(r"ceph-\w+@\S+: Main process exited.*", journal)
+            failures = re.findall(r"(?:ceph-\w+@\S+|spirula\.service): Main process exited.*", journal)
             expect(not failures, f"{host.name}: {failures[:5]}")
         return "none has failed"
 

@@ -9,7 +9,7 @@ from harness.processes import attempt, run, spawn
 
 from soaking.lab import PATIENCE, PROGRAM
 
-STEPS = ["halfway", "resume", "halfway_back", "back", "again", "refusals", "second_zone"]
+STEPS = ["halfway", "resume", "refusals", "second_zone", "adopt"]
 OPERATIONS = 40
 
 
@@ -34,63 +34,15 @@ class Steps:
         return f"{text}; {(time.monotonic() - began) / 60:.1f} minutes"
 
     def halfway(self):
-        return self.mix(self.new, self.old)
-
-    def resume(self):
-        """Kills the second host while dpkg replaces its files, and runs the command again when the host is back."""
-        host = self.east.hosts[1]
-        command = self.start_upgrade(self.east, self.new)
-        unpacked = f"{self.sites.lab.directory}/{host.name}/upper/usr/lib/spirula/lib"
-        self.await_during(command, "dpkg unpacks", lambda: any(".dpkg-new" in name for name in os.listdir(unpacked)))
-        self.sites.lab.call("kill", host.number)
-        self.load.await_operations(OPERATIONS)
-        host.start()
-        status = host.run("dpkg-query", "--show", "--showformat=${db:Status-Status}", "spirula")
-        expect(command.wait(PATIENCE) != 0, "the upgrade has not noticed the loss of a host")
-        return f"{host.name} was killed with a package that was {status}; then {self.upgrade(self.east, self.new)}"
-
-    def halfway_back(self):
-        return self.mix(self.old, self.new)
-
-    def back(self):
-        return self.upgrade(self.east, self.old)
-
-    def again(self):
-        return self.upgrade(self.east, self.new)
-
-    def refusals(self):
-        """Tries to go back without spirula upgrade, which alone can ask the cluster."""
-        host, before = self.east.hosts[0], self.sites.lab.processes()
-        file = host.copy(self.old.file)
-        for command in (
-            ["dpkg", "--install", file],
-            ["apt-get", "install", "--yes", "--allow-downgrades", file],
-        ):
-            text = self.refusal(host, *command)
-            expect(self.old.version in text and self.new.version in text, f"{command} names no versions: {text}")
-        expect(self.sites.lab.processes() == before, "a daemon has restarted")
-        self.expect_versions(self.east, [self.new] * 3)
-        return "dpkg and apt refuse"
-
-    def second_zone(self):
-        """Upgrades the cluster of one host, and rotates the keys of both zones."""
-        west = self.sites.west
-        text = self.upgrade(west, self.new, "--interrupt-clients")
-        self.load.await_operations(OPERATIONS)
-        self.sites.zones.east.admin("keyring", "rotate")
-        self.sites.zones.east.admin("ownership", "set", "--object-owner=bucket-owner")
-        return f"{text}; the keys are rotated"
-
-    def mix(self, package, other):
         """Kills the command after the first host. Each version then leads the monitors and serves the files in turn."""
         first, second, _ = self.east.hosts
-        command = self.start_upgrade(self.east, package)
-        self.await_during(command, "the first host has the package", lambda: installed(first) == package.version)
+        command = self.start_upgrade(self.east, self.new)
+        self.await_during(command, "the first host has the package", lambda: installed(first) == self.new.version)
         for pid in commands_of(command.pid):
             os.kill(pid, signal.SIGKILL)
         expect(command.wait(PATIENCE) != 0, "the command was not killed")
         self.sites.await_redundancy()
-        self.expect_versions(self.east, [package, other, other])
+        self.expect_versions(self.east, [self.new, self.old, self.old])
         primaries = {pg["acting_primary"] for pg in self.east.json("pg", "dump", "pgs")["pg_stats"]}
         expect(primaries == set(self.east.osds), f"only the OSDs {primaries} are primaries")
         for host in (first, second):
@@ -106,13 +58,64 @@ class Steps:
         first.run("systemctl", "start", f"ceph-mon@{first.name}")
         self.sites.await_redundancy()
         scrubs = [scrub() for scrub in self.sites.scrubs().values()]
-        return f"{first.name} runs {package.version} beside {other.version}; {', '.join(scrubs)}"
+        return f"{first.name} runs {self.new.version} beside {self.old.version}; {', '.join(scrubs)}"
+
+    def resume(self):
+        """Kills the second host while dpkg replaces its files, and runs the command again when the host is back."""
+        host = self.east.hosts[1]
+        command = self.start_upgrade(self.east, self.new)
+        unpacked = f"{self.sites.lab.directory}/{host.name}/upper/usr/lib/spirula/lib"
+        self.await_during(command, "dpkg unpacks", lambda: any(".dpkg-new" in name for name in os.listdir(unpacked)))
+        self.sites.lab.call("kill", host.number)
+        self.load.await_operations(OPERATIONS)
+        host.start()
+        status = host.run("dpkg-query", "--show", "--showformat=${db:Status-Status}", "spirula")
+        expect(command.wait(PATIENCE) != 0, "the upgrade has not noticed the loss of a host")
+        return f"{host.name} was killed with a package that was {status}; then {self.upgrade(self.east, self.new)}"
+
+    def refusals(self):
+        """Tries to go back with dpkg and apt, and to upgrade separate daemons with the new program."""
+        host, before = self.east.hosts[0], self.sites.lab.processes()
+        file = host.copy(self.old.file)
+        for command in (
+            ["dpkg", "--install", file],
+            ["apt-get", "install", "--yes", "--allow-downgrades", file],
+        ):
+            text = self.refusal(host, *command)
+            expect(self.old.version in text and self.new.version in text, f"{command} names no versions: {text}")
+        text = self.refusal(host, "spirula", "upgrade", host.copy(self.new.file))
+        expect("spirula adopt" in text, f"spirula upgrade does not name the next step: {text}")
+        expect(self.sites.lab.processes() == before, "a daemon has restarted")
+        self.expect_versions(self.east, [self.new] * 3)
+        return "dpkg, apt and spirula upgrade refuse"
+
+    def second_zone(self):
+        """Upgrades the cluster of one host, and rotates the keys of both zones."""
+        west = self.sites.west
+        text = self.upgrade(west, self.new, "--interrupt-clients")
+        self.load.await_operations(OPERATIONS)
+        self.sites.zones.east.admin("keyring", "rotate")
+        self.sites.zones.east.admin("ownership", "set", "--object-owner=bucket-owner")
+        return f"{text}; the keys are rotated"
+
+    def adopt(self):
+        """Replaces the separate daemons of both clusters by servers. The gateways keep their own processes."""
+        for cluster, options in ((self.east, []), (self.sites.west, ["--interrupt-clients"])):
+            before = osds_of(cluster)
+            cluster.spirula("adopt", *options, timeout=6 * PATIENCE)
+            expect(osds_of(cluster) == before, "the OSDs have changed")
+            for host in cluster.hosts:
+                wanted = {"spirula", *([f"ceph-radosgw@rgw.{host.name}"] if host in cluster.gateways else [])}
+                expect(set(host.daemons()) == wanted, f"{host.name} runs {sorted(host.daemons())}")
+            self.expect_versions(cluster, [self.new] * len(cluster.hosts))
+        return "each host runs a server"
 
     def serves_files(self, host):
         return until("an MDS is active", self.east.active_mds, PATIENCE)[0] == host.name
 
     def start_upgrade(self, cluster, package, *options):
-        host = cluster.hosts[0]
+        """Starts the command on the host that is upgraded last. Only the old program upgrades separate daemons."""
+        host = cluster.hosts[-1]
         words = "run", str(host.number), "spirula", "upgrade", host.copy(package.file), *options
         return spawn(self.log, PROGRAM, self.sites.lab.directory, *words)
 
@@ -144,6 +147,10 @@ class Steps:
         reasons = "\n".join(line for line in text.splitlines() if "nothing was changed" in line) or text
         say(f"  {' '.join(command)}: {reasons}")
         return reasons
+
+
+def osds_of(cluster):
+    return {osd["osd"]: osd["uuid"] for osd in cluster.ask("osd dump")["osds"]}
 
 
 def installed(host):
