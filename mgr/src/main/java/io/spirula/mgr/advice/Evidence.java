@@ -95,11 +95,30 @@ public record Evidence(
 
     /** Returns whether a daemon belongs to a server that still runs, which starts its daemons again by itself. */
     boolean serverRuns(Installation daemon) {
-        return daemon.isServer()
-                && osds().filter(map()::isUp)
-                        .mapToObj(this::osd)
-                        .anyMatch(osd -> isSameHost(osd.host(), daemon.host())
-                                && osd.disks().equals(daemon.disks()));
+        // The gateway of a home has a unit of its own, which the server controls.
+        boolean isHostsGateway = daemon.daemon().equals("client.rgw." + daemon.host());
+        return running()
+                .filter(other -> other.isServer() && isSameHost(other.host(), daemon.host()))
+                .anyMatch(other ->
+                        daemon.isServer() ? other.disks().equals(daemon.disks()) : isHostsGateway && other.hasHome());
+    }
+
+    /** Returns the monitors in the quorum, and the OSDs that are up. */
+    private Stream<Installation> running() {
+        List<String> ranks = state.monMap().ranks();
+        return Stream.concat(
+                state.quorum().stream().filter(rank -> rank < ranks.size()).map(rank -> monitor(ranks.get(rank))),
+                osds().filter(map()::isUp).mapToObj(this::osd));
+    }
+
+    /** Returns the step that starts a daemon again: through its server if that runs, and otherwise on its host. */
+    Step restart(Installation daemon) {
+        if (!serverRuns(daemon)) {
+            return Installation.restart(List.of(daemon));
+        }
+        String name = daemon.daemon().replaceFirst("^client\\.", "");
+        return ceph("Let the server start " + name + " again now.", "orch", "daemon", "restart", name)
+                .button("Restart " + name, "orch daemon", "action", "restart", "name", name);
     }
 
     /** Compares host names without their domains, which gateways do not report. */
@@ -126,10 +145,9 @@ public record Evidence(
     private String confOption() {
         Installation leader = leader();
         String directory = leader.vstartDirectory();
-        if (directory.isEmpty() && leader.isServer()) { // The first disk may be the one that has failed.
-            directory = osds().filter(map()::isUp)
-                    .mapToObj(this::osd)
-                    .filter(osd -> osd.isServer() && osd.host().equals(leader.host()))
+        if (directory.isEmpty() && leader.isServer() && !leader.hasHome()) {
+            directory = running() // The first disk may be the one that has failed.
+                    .filter(osd -> osd.isLabeled() && osd.host().equals(leader.host()))
                     .map(Installation::directory)
                     .findFirst()
                     .orElse(leader.disks().getFirst());

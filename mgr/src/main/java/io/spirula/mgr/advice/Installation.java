@@ -17,6 +17,8 @@ import java.util.stream.Stream;
  * @param metadata the daemon's metadata, with the keys of {@link DeploymentMetadata}
  */
 record Installation(String daemon, Map<String, String> metadata) {
+    private static final String IN_LABELED_DIRECTORY = "/osd";
+
     private String value(String key) {
         return metadata.getOrDefault(key, "");
     }
@@ -29,9 +31,14 @@ record Installation(String daemon, Map<String, String> metadata) {
         return value(DeploymentMetadata.KIND).equals(DeploymentMetadata.SERVER);
     }
 
-    /** Returns whether the daemon has a unit of its own, so that the commands of {@code spirula} manage it. */
-    boolean isDeployed() {
-        return value(DeploymentMetadata.KIND).equals(DeploymentMetadata.SYSTEMD);
+    /** Returns whether the daemon's server keeps its monitor in a home, and its ceph.conf in the usual place. */
+    boolean hasHome() {
+        return metadata.containsKey(DeploymentMetadata.HAS_HOME);
+    }
+
+    /** Returns whether an OSD is in a labeled directory of a server. An attached one has Ceph's directory instead. */
+    boolean isLabeled() {
+        return isServer() && value("osd_data").endsWith(IN_LABELED_DIRECTORY);
     }
 
     String vstartDirectory() {
@@ -43,10 +50,10 @@ record Installation(String daemon, Map<String, String> metadata) {
         return isServer() ? List.of(value(DeploymentMetadata.DISKS).split(",", -1)) : List.of();
     }
 
-    /** Returns the directory of an OSD's disk: for a server, the one on its command line. */
+    /** Returns the directory of an OSD's disk: for a labeled one, the directory with the label. */
     String directory() {
         String data = value("osd_data");
-        return isServer() && data.lastIndexOf('/') > 0 ? data.substring(0, data.lastIndexOf('/')) : data;
+        return isLabeled() ? data.substring(0, data.length() - IN_LABELED_DIRECTORY.length()) : data;
     }
 
     /** Returns the installation of a daemon without metadata that was probably started as this one was. */
@@ -54,7 +61,7 @@ record Installation(String daemon, Map<String, String> metadata) {
         Map<String, String> inherited = new TreeMap<>(metadata);
         inherited.keySet().removeIf(key -> !key.startsWith(DeploymentMetadata.KIND));
         inherited.put("hostname", host);
-        if (isDeployed()) {
+        if (value(DeploymentMetadata.KIND).equals(DeploymentMetadata.SYSTEMD)) {
             String type = name.substring(0, name.indexOf('.'));
             String id = name.substring(type.length() + 1);
             inherited.put(DeploymentMetadata.UNIT, "ceph-" + (type.equals("client") ? "radosgw" : type) + "@" + id);
@@ -98,7 +105,9 @@ record Installation(String daemon, Map<String, String> metadata) {
             return Step.run(
                     "Stop the server if it runs, and start it again. Add the options that it had.",
                     first.host(),
-                    first.program("spirula", "server") + " " + words(first.disks().stream()));
+                    first.program("spirula", "server")
+                            + (first.hasHome() ? " --home " : " ")
+                            + words(first.disks().stream()));
         }
         return Step.say("Start " + what + " again" + (first.host().isEmpty() ? "" : " on " + first.host())
                 + ", with the program or container that ran it. Neither systemd nor vstart is known to manage it.");

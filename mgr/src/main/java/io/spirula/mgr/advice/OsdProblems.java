@@ -140,19 +140,17 @@ record OsdProblems(Evidence cluster) {
             steps.add(replace(id, "Replace the disk."));
         }
         if (cluster.serverRuns(osd)) {
-            steps.add(osd.log("The server starts the OSD again by itself. Its log says why that fails."));
             steps.add(Step.run(
                     "Check that the disk is mounted and can be read.",
                     osd.host(),
-                    Installation.line("ls", "-l", osd.directory())));
-        } else {
-            steps.add(Installation.restart(List.of(osd)));
-            steps.add(osd.log("If it fails again, its log has the reason."));
+                    Installation.line("ls", "-lL", osd.directory())));
         }
+        steps.add(cluster.restart(osd));
+        steps.add(osd.log("If it fails again, its log has the reason."));
         if (!isDiskFault) {
             steps.add(replace(id, "If the disk has failed, replace it."));
         }
-        if (!cluster.map().isIn(id) && (osd.isDeployed() || osd.isServer())) {
+        if (!cluster.map().isIn(id)) {
             steps.add(cluster.spirula("If it is not to return, remove it.", "remove-osd", Integer.toString(id)));
         }
         return steps;
@@ -186,32 +184,23 @@ record OsdProblems(Evidence cluster) {
 
     private Step replace(int id, String text) {
         Installation osd = cluster.osd(id);
-        if (osd.isServer() && cluster.map().isUp(id)) {
-            return Step.run(
-                            text
-                                    + " Restart the server with the new one as a further directory, and name"
-                                    + " that in place of"
-                                    + " NEW_DIRECTORY. The old disk stays until the new one is filled.",
-                            osd.host(),
-                            osd.program("spirula", "replace-disk", "NEW_DIRECTORY", "--osd", Integer.toString(id)))
-                    .see("/docs/operate/server?at=replacing-a-disk");
+        if (!osd.isServer()) {
+            return Step.say(text).see("/docs/operate/repair?at=disks-and-stores");
         }
-        if (osd.isServer()) {
+        String page = "/docs/operate/operations?at=replacing-a-disk";
+        if (osd.isLabeled() && !cluster.map().isUp(id)) {
             return Step.run(
                             text + " Mount an empty one at " + osd.directory() + ", and let the server fill it.",
                             osd.host(),
                             osd.program("spirula", "replace-disk", osd.directory()))
-                    .see("/docs/operate/server?at=replacing-a-disk");
+                    .see(page);
         }
-        if (osd.isDeployed()) {
-            Installation leader = cluster.leader();
-            return Step.run(
-                            text + " Put a new one into " + osd.host() + ", and name it in place of NEW_DISK.",
-                            leader.host(),
-                            leader.program("spirula", "replace-osd", Integer.toString(id), "/dev/NEW_DISK"))
-                    .see("/docs/operate/operations?at=replacing-a-disk");
-        }
-        return Step.say(text).see("/docs/operate/repair?at=disks-and-stores");
+        String how = osd.isLabeled()
+                ? " Mount a new one on " + osd.host() + ", and name it in place of NEW_DIRECTORY."
+                : " Put a new one into " + osd.host() + ", and name it in place of NEW_DISK.";
+        String disk = osd.isLabeled() ? "/mnt/NEW_DIRECTORY" : "/dev/NEW_DISK";
+        return cluster.spirula(text + how, "replace-osd", Integer.toString(id), disk)
+                .see(page);
     }
 
     /** Returns the OSDs that run, but are out. No health check reports them, because that is how a disk is emptied. */
@@ -264,7 +253,7 @@ record OsdProblems(Evidence cluster) {
         if (check != DiskCheck.DEVICE_HEALTH && !device.isEmpty()) {
             steps.add(Step.run("Check the disk.", osd.host(), Installation.line("smartctl", "-x", "/dev/" + device)));
         }
-        boolean isFilledFirst = check == DiskCheck.DEVICE_HEALTH && (osd.isDeployed() || osd.isServer());
+        boolean isFilledFirst = check == DiskCheck.DEVICE_HEALTH && osd.isServer();
         if (cluster.map().isIn(id) && !isFilledFirst) {
             steps.add(mark(id, "out", "Move its data to the other OSDs, if they can hold it."));
         }

@@ -22,7 +22,7 @@ record Outage(Installation daemon, Problem problem, boolean mayShareHost) {
      *
      * @param workingHosts the hosts of the daemons that are up, without their domains
      */
-    static List<Problem> byHost(List<Outage> outages, Set<String> workingHosts) {
+    static List<Problem> byHost(Evidence cluster, List<Outage> outages, Set<String> workingHosts) {
         Map<String, List<Outage>> hosts = new LinkedHashMap<>();
         outages.forEach(outage -> hosts.computeIfAbsent(HostName.brief(outage.daemon.host()), _ -> new ArrayList<>())
                 .add(outage));
@@ -33,7 +33,7 @@ record Outage(Installation daemon, Problem problem, boolean mayShareHost) {
                     && !workingHosts.contains(host)
                     && down.stream().allMatch(Outage::mayShareHost);
             if (isWhole) {
-                problems.addFirst(ofHost(host, down));
+                problems.addFirst(ofHost(cluster, host, down));
             } else {
                 down.forEach(outage -> problems.add(outage.problem));
             }
@@ -41,7 +41,7 @@ record Outage(Installation daemon, Problem problem, boolean mayShareHost) {
         return problems;
     }
 
-    private static Problem ofHost(String host, List<Outage> down) {
+    private static Problem ofHost(Evidence cluster, String host, List<Outage> down) {
         List<Installation> daemons = down.stream().map(Outage::daemon).toList();
         Installation first = daemons.getFirst();
         Problem worst =
@@ -51,19 +51,12 @@ record Outage(Installation daemon, Problem problem, boolean mayShareHost) {
                 .filter(Objects::nonNull)
                 .min(Comparator.naturalOrder())
                 .orElse(null);
-        List<Step> steps = new ArrayList<>(List.of(
+        List<Step> steps = List.of(
                 Step.say("Check that " + host + " has power and that the other hosts reach it."),
                 Installation.restart(daemons),
-                first.log("If that does not help, the log has the reason.")));
-        if (first.isServer()) {
-            steps.add(Step.say("If the host is lost for good, replace it.")
-                    .see("/docs/operate/server?at=replacing-a-machine"));
-        } else if (first.isDeployed()) {
-            steps.add(Step.run(
-                    "If the host is lost for good, add another one, and then remove it.",
-                    "",
-                    first.program("spirula", "remove-host", host)));
-        }
+                first.log("If that does not help, the log has the reason."),
+                cluster.spirula("If the host is lost for good, add another one, and remove it.", "remove-host", host)
+                        .see("/docs/operate/operations?at=removing-a-host"));
         return new Problem(
                 worst.code(),
                 worst.severity(),

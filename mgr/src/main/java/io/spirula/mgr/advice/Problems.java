@@ -51,7 +51,7 @@ public final class Problems {
                 .filter(outage -> !maintenance.contains(outage.daemon().host()))
                 .toList();
         List<Problem> causes = Stream.of(
-                        Outage.byHost(unplanned, workingHosts(cluster)).stream(),
+                        Outage.byHost(cluster, unplanned, workingHosts(cluster)).stream(),
                         osds.partlyUnreachable(),
                         maintenance.problems(),
                         services.closedFileSystems(),

@@ -106,8 +106,8 @@ record ServiceProblems(Evidence cluster) {
                         || entry.text().matches("Health check failed: .*\\(" + check.code() + "\\)"))
                 .map(LogEntry::stamp)
                 .orElse(null);
-        // `spirula add-mds` names a metadata server after its host, and a server puts "on-" before that name.
-        Installation daemon = cluster.guess(name, name.replaceFirst("^mds\\.(on-)?", ""));
+        // A server names its metadata server after its host, perhaps with a prefix: see KnownDisk.
+        Installation daemon = cluster.guess(name, name.replaceFirst("^mds\\.(on-|host-(?=\\d))?", ""));
         List<String> reasons = List.of("It has a key, but does not report to the monitors.", sentence(check.summary()));
         return outage(daemon, check.code(), check.severity(), since, reasons, List.of());
     }
@@ -149,14 +149,11 @@ record ServiceProblems(Evidence cluster) {
                 .filter(crash -> since == null || crash.time().isAfter(since.minusSeconds(120)))
                 .limit(1)
                 .forEach(crash -> all.addFirst("It has crashed: " + crash.message()));
-        List<Step> steps = new ArrayList<>();
-        if (cluster.serverRuns(daemon)) {
-            String ofDisk = code.equals("MON_DOWN") ? " A monitor is on one of the disks, and fails with it." : "";
-            steps.add(daemon.log("The server starts it again by itself." + ofDisk + " The log says why that fails."));
-        } else {
-            steps.add(Installation.restart(List.of(daemon)));
-            steps.add(daemon.log("If it fails again, its log has the reason."));
+        if (code.equals("MON_DOWN") && cluster.serverRuns(daemon) && !daemon.hasHome()) {
+            all.add("Its server runs. A monitor is on one of the disks, and fails with it.");
         }
+        List<Step> steps = new ArrayList<>(
+                List.of(cluster.restart(daemon), daemon.log("If it fails again, its log has the reason.")));
         steps.addAll(more);
         List<Problem.Fact> facts = List.of(Problem.Fact.of("Host", daemon.host()));
         return new Outage(

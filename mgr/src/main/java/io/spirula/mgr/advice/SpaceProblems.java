@@ -77,17 +77,9 @@ record SpaceProblems(Evidence cluster) {
     }
 
     static Step addDisks(Evidence cluster, String text) {
-        Installation leader = cluster.leader();
-        if (leader.isDeployed()) {
-            return Step.run(
-                            text + " This lists the disks that are free.",
-                            leader.host(),
-                            leader.program("spirula", "devices"))
-                    .see("/docs/operate/operations");
-        }
-        return leader.isServer()
-                ? Step.say(text + " Restart a server with a further empty directory, or let another machine join.")
-                        .see("/docs/operate/server?at=growing")
+        return cluster.leader().isServer()
+                ? cluster.spirula(text + " This lists the free disks, for `spirula add-osd HOST DEVICE`.", "devices")
+                        .see("/docs/operate/operations?at=adding-a-disk")
                 : Step.say(text);
     }
 

@@ -53,7 +53,8 @@ public record ServerHealthModule(ClusterView cluster) implements ManagerModule {
                 absent.add(server);
                 details.add("server " + server + " has "
                         + osds.stream().map(osd -> "osd." + osd).collect(Collectors.joining(", "))
-                        + ": start it again with its disks, or remove them with 'spirula remove-osd'");
+                        + ": start it again with its disks, or if they are lost, run 'spirula remove-host " + server
+                        + "'");
             }
         });
         if (!absent.isEmpty()) {

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ProblemsTest {
@@ -53,6 +54,7 @@ class ProblemsTest {
 
     @Test
     void aKilledOsdIsNamedWithItsHostDiskTimeAndReason() {
+        cluster.deployment = TroubledCluster.HOME;
         assertThat(cluster.problems()).isEmpty();
         Instant killed = cluster.monitor.reactor.clock().now();
         kill(1);
@@ -61,23 +63,29 @@ class ProblemsTest {
         assertThat(problem.since()).isBetween(killed.minusSeconds(1), killed.plusSeconds(2));
         assertThat(problem.facts())
                 .extracting(Problem.Fact::value)
-                .containsExactly("osd.1", "node1", "/dev/sdb", "/mnt/d1/osd");
+                .containsExactly("osd.1", "node1", "/dev/sdb", "/var/lib/ceph/osd/ceph-1");
         assertThat(problem.reasons()).singleElement().asString().contains("osd.0 found its port closed");
         assertThat(commands(problem))
                 .containsExactly(
-                        "node1: systemctl restart ceph-osd@1",
-                        "node1: journalctl -n 30 -u ceph-osd@1",
+                        "node1: systemctl restart spirula",
+                        "node1: journalctl -n 30 -u spirula",
                         "node0: spirula replace-osd 1 /dev/NEW_DISK");
     }
 
     @Test
     void theCommandsAreThoseOfTheInstallation() {
         kill(1);
+        assertThat(commands(only()))
+                .containsExactly("node1: systemctl restart ceph-osd@1", "node1: journalctl -n 30 -u ceph-osd@1");
         cluster.hosts = List.of("node0", "node0", "node0");
         cluster.deployment = TroubledCluster.VSTART;
         assertThat(commands(only())).startsWith("node0: /opt/s/bin/vstart restart --dir '/tmp/my c' osd.1");
         cluster.deployment = TroubledCluster.SERVER;
-        assertThat(commands(only())).containsExactly("node0: ls -l /mnt/d1", "node0: spirula replace-disk /mnt/d1");
+        assertThat(commands(only()))
+                .containsExactly(
+                        "node0: ls -lL /mnt/d1",
+                        "node0: ceph -c /mnt/d0/ceph.conf orch daemon restart osd.1",
+                        "node0: spirula replace-disk /mnt/d1");
         cluster.deployment = Map.of();
         assertThat(commands(only()))
                 .as("release 0.1.0 does not say how it was started")
@@ -94,6 +102,42 @@ class ProblemsTest {
         cluster.run("{'prefix':'osd set','key':'pause'}");
         assertThat(commands(cluster.problems().getFirst()))
                 .containsExactly("node0: ceph -c /mnt/d1/ceph.conf osd unset pause");
+    }
+
+    @Test
+    void anAttachedOsdHasNoCephConfAndIsReplacedByItsNumber() {
+        cluster.hosts = List.of("node0", "node0", "node0");
+        cluster.deployment = TroubledCluster.SERVER;
+        cluster.attached = Set.of(0, 1);
+        kill(1);
+        assertThat(commands(only()))
+                .containsExactly(
+                        "node0: ls -lL /var/lib/ceph/osd/ceph-1",
+                        "node0: ceph -c /mnt/d2/ceph.conf orch daemon restart osd.1",
+                        "node0: spirula replace-osd 1 /dev/NEW_DISK -c /mnt/d2/ceph.conf");
+    }
+
+    @Test
+    void aHomeWhoseMonitorRunsRestartsItsOnlyOsdAndItsGateway() {
+        cluster.deployment = TroubledCluster.HOME;
+        report(1, 0, OsdFailure.FLAG_IMMEDIATE);
+        var gateway = new GatewayReport("client.rgw.node0", "node0", "", "systemd", "", List.of(), null, "");
+        cluster.gateways.add(new KnownGateway("rgw.node0", false, Instant.EPOCH, null, gateway));
+        assertThat(cluster.problems())
+                .flatMap(ProblemsTest::commands)
+                .contains(
+                        "node0: ceph orch daemon restart osd.0",
+                        "node0: journalctl -n 30 -u spirula",
+                        "node0: ceph orch daemon restart rgw.node0",
+                        "node0: journalctl -n 30 -u ceph-radosgw@rgw.node0");
+    }
+
+    @Test
+    void aFailingDirectoryStaysUntilItsSuccessorIsFilled() {
+        cluster.deployment = TroubledCluster.SERVER;
+        cluster.raise("DEVICE_HEALTH", "osd.2 on node2:sdb (Model, serial number S1): 8 pending sectors");
+        assertThat(commands(only()))
+                .containsExactly("node0: spirula replace-osd 2 /mnt/NEW_DIRECTORY -c /mnt/d0/ceph.conf");
     }
 
     @Test
@@ -114,6 +158,7 @@ class ProblemsTest {
 
     @Test
     void aDiskErrorLeadsToTheReplacementFirst() {
+        cluster.deployment = TroubledCluster.HOME;
         kill(1);
         LogEntry last = cluster.evidence().log().getLast();
         cluster.moreLog.add(new LogEntry(
@@ -163,6 +208,10 @@ class ProblemsTest {
         assertThat(only().title()).isEqualTo("All daemons of node1 are down");
         assertThat(commands(only()))
                 .startsWith("node1.example.org: systemctl restart ceph-osd@1 ceph-osd@2 ceph-radosgw@rgw.a");
+        cluster.deployment = TroubledCluster.HOME;
+        assertThat(commands(only()))
+                .startsWith("node1.example.org: systemctl restart spirula ceph-radosgw@rgw.a")
+                .endsWith("node0: spirula remove-host node1");
         cluster.raise("HOST_IN_MAINTENANCE", "host node1 is in maintenance, with osd.1, osd.2; it ends with a command");
         assertThat(commands(only())).containsExactly("node0: spirula maintenance exit node1");
     }

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -32,6 +33,11 @@ final class TroubledCluster {
             Map.of("deployment", "systemd", "deployment_bin", "/usr/lib/spirula/bin");
     static final Map<String, String> SERVER =
             Map.of("deployment", "server", "deployment_disks", "/mnt/d0,/mnt/d1,/mnt/d2");
+    static final Map<String, String> HOME = Map.of(
+            "deployment", "server",
+            "deployment_disks", "/var/lib/ceph",
+            "deployment_home", "true",
+            "deployment_unit", "spirula");
 
     final TestManager monitor = new TestManager();
     final List<FakeConnection> osds = List.of(monitor.bootOsd(0), monitor.bootOsd(1), monitor.bootOsd(2));
@@ -42,6 +48,9 @@ final class TroubledCluster {
     List<String> hosts = List.of("node0", "node1", "node2");
 
     Map<String, String> deployment = SYSTEMD;
+    /** The OSDs of a {@link #SERVER} that are not in labeled directories. */
+    Set<Integer> attached = Set.of();
+
     private final Map<String, HealthCheck> moreChecks = new TreeMap<>();
 
     void run(String command) {
@@ -89,7 +98,9 @@ final class TroubledCluster {
         MonitorStateSnapshot real = monitor.mgr().store().cluster().state();
         Map<Integer, Map<String, String>> ofOsds = new HashMap<>();
         for (int id = 0; id < osds.size(); id++) {
-            ofOsds.put(id, metadata(hosts.get(id), "ceph-osd@" + id, "/mnt/d" + id + "/osd"));
+            boolean isLabeled = deployment.equals(SERVER) && !attached.contains(id);
+            String data = isLabeled ? "/mnt/d" + id + "/osd" : "/var/lib/ceph/osd/ceph-" + id;
+            ofOsds.put(id, metadata(hosts.get(id), "ceph-osd@" + id, data));
         }
         TreeMap<String, HealthCheck> checks = new TreeMap<>(real.health().checks());
         checks.keySet().removeIf(code -> code.matches("PG_.*|AUTH_.*|OSD_UNREACHABLE")); // These OSDs never report.
