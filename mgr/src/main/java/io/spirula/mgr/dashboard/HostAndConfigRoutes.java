@@ -37,8 +37,8 @@ record HostAndConfigRoutes(HttpToManagerBridge manager, HostInventory hosts) {
         RouteTable.Section ofHosts = routes.in(SecurityScope.HOSTS);
         RouteTable.Section options = routes.in(SecurityScope.CONFIG_OPT);
         ofHosts.get(READ, "/api/host", "Lists the hosts with their daemons", c -> manager.read(this::list))
-                .optional("sources", STRING, "ignored; there is no orchestrator")
-                .optional("facts", BOOLEAN, "ignored; there is no orchestrator");
+                .optional("sources", STRING, "ignored")
+                .optional("facts", BOOLEAN, "ignored");
         ofHosts.get(
                 READ,
                 "/api/host/{hostname}",

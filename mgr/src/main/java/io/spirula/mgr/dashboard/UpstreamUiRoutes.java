@@ -36,9 +36,10 @@ record UpstreamUiRoutes(HttpToManagerBridge manager) {
                 .put("user_pwd_expiration_warning_2", 5)
                 .put("pwd_policy_enabled", true)
                 .put("pwd_policy_min_length", 8);
+        // With an orchestrator, Ceph's dashboard would ask for the routes of cephadm's services and inventory.
         Json noOrchestrator = Json.object()
                 .put("available", false)
-                .put("message", "there is no orchestrator")
+                .put("message", "this dashboard cannot use Spirula's orchestrator: use the console, or 'ceph orch'")
                 .put("features", Json.object());
         RouteParameter name =
                 RouteParameter.required("name", RouteParameter.Type.STRING, "the name of a setting or a module");

@@ -7,6 +7,7 @@ import { badge, button, card, columns, facts, figures, fill, heading, link } fro
 import { diskTable } from './disks.js';
 import { changeWeight, editFlags, maintenanceFlags, markActions, reweight, scrub } from './osd-actions.js';
 import { problemCard } from './problems.js';
+import { OsdServer, Server, Servers } from './servers.js';
 
 const TITLE = 'Hosts and OSDs';
 const TRAIL = [[TITLE, '#/osds']];
@@ -109,8 +110,14 @@ export const osds = {
         may('osd', 'update') && button('Flags', () => editFlags(flags), { icon: 'flag' }),
       ],
     }),
+    may('hosts') && h(Servers),
     h(Tree, { nodes }),
   ],
+};
+
+export const server = {
+  path: '/osds/host/:name', title: TITLE, scope: 'hosts',
+  view: ({ params: { name } }) => h(Server, { name, trail: TRAIL }),
 };
 
 export const crushBucket = {
@@ -151,6 +158,7 @@ export const osd = {
       node.status === 'up' && ['Commit latency', milliseconds(latency(node) ?? 0)],
     ]),
     problems.map(problem => problemCard(problem)),
+    may('hosts') && h(OsdServer, { id: node.id }),
     devices.length > 0 && diskTable(devices),
     columns(
       card('Placement', facts([

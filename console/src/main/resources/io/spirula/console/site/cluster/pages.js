@@ -7,7 +7,7 @@ import { image, images } from './images.js';
 import { log } from './log.js';
 import { monitors } from './monitors.js';
 import { options } from './options.js';
-import { crushBucket, osd, osds } from './osds.js';
+import { crushBucket, osd, osds, server } from './osds.js';
 import { overview } from './overview.js';
 import { pg, pgs } from './pgs.js';
 import { pool, pools } from './pools.js';
@@ -22,6 +22,6 @@ export const pages = [
   ...[
     overview, health, osds, osd, crushBucket, disks, monitors, gateways, pools, pool, pgs, images, image, fileSystems,
   ].map(live),
-  pg, fileSystem, subvolume,
+  server, pg, fileSystem, subvolume,
 ];
 export const administrationPages = [options, live(log), accounts];

@@ -14,7 +14,10 @@ export const spinner = () => h('p.empty', { role: 'status' }, 'Loading…');
 /**
  * Returns a button. An error of its action appears as a toast.
  *
- * @param options icon; kind ('primary', 'danger', 'plain', or 'icon' for no text); name for screen readers; disabled
+ * @param {string} label
+ * @param {() => unknown} action
+ * @param {{ icon?: string, kind?: string, name?: string, disabled?: boolean }} options the kind is 'primary', 'danger',
+ *   'plain', or 'icon' for no text; the name is for screen readers
  */
 export function button(label, action, { icon: symbol, kind = 'plain', name, disabled } = {}) {
   return h(`button.btn.btn-${kind}`, {
@@ -27,7 +30,13 @@ export function button(label, action, { icon: symbol, kind = 'plain', name, disa
   }, symbol && icon(symbol), kind !== 'icon' && label);
 }
 
-/** Returns the title of a page. The trail has [label, href] for each page above it. */
+/**
+ * Returns the title of a page.
+ *
+ * @param {unknown} title
+ * @param {{ trail?: string[][], note?: unknown, actions?: unknown }} options the trail has [label, href] for each page
+ *   above this one
+ */
 export function heading(title, { trail = [], note, actions } = {}) {
   return h('div.heading', {},
     h('div', {},
