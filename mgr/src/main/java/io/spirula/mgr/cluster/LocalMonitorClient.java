@@ -20,6 +20,7 @@ import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -106,7 +107,12 @@ public final class LocalMonitorClient {
             String prefix, Map<String, ?> arguments, Bytes input, CommandInvocation.Caller sender) {
         Json json = Json.object().put("prefix", prefix);
         new TreeMap<String, Object>(arguments).forEach(json::put);
-        return CommandInvocation.parse(List.of(Json.render(json, "json").utf8()), input, sender);
+        CommandInvocation call =
+                CommandInvocation.parse(List.of(Json.render(json, "json").utf8()), input, sender);
+        // Ceph's format renders 1.0 as 1, which a CephFloat does not take.
+        Map<String, Object> typed = new LinkedHashMap<>(call.arguments());
+        typed.replaceAll((name, parsed) -> arguments.get(name) instanceof Double real ? real : parsed);
+        return new CommandInvocation(call.prefix(), typed, input, sender, call.words());
     }
 
     /** Queues a {@code config set} for the next commit. {@code section} is its target, such as {@code mgr}. */

@@ -67,7 +67,7 @@ record Inventory(
                 records,
                 Map.of(),
                 cluster.osdMap().pools().keySet().stream()
-                        .mapToLong(pgMap::usedBytes)
+                        .mapToLong(pgMap::rawBytes)
                         .sum());
         return PoolPlan.awaitsPgs(state)
                 ? state.withPgs(pgMap.pgStats().entrySet().stream()

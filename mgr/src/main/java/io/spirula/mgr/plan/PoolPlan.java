@@ -164,9 +164,11 @@ public final class PoolPlan {
                 long id = Long.parseLong(key.substring(MIN_SIZE.length()));
                 int wanted = Integer.parseInt(value);
                 PgPool pool = state.map().pool(id);
-                if (pool == null || pool.minSize() >= wanted) {
+                // A recovery stores the record first, and then lowers the min_size of a pool that lacks members.
+                boolean hasMembers = state.actingSizes().getOrDefault(id, 0) >= wanted;
+                if (pool == null || hasMembers && pool.minSize() >= wanted) {
                     commands.add(removeRecord(key));
-                } else if (state.actingSizes().getOrDefault(id, 0) >= wanted) {
+                } else if (hasMembers) {
                     commands.add(setPool(name(state, id), "min_size", wanted));
                 }
             }

@@ -331,6 +331,12 @@ public final class PgMap extends PgStatsAggregates {
                 : perCopy(pool, space.allocated() + space.omapAllocated());
     }
 
+    /** Returns the bytes that a pool has allocated on the OSDs, with all its copies or shards. */
+    public long rawBytes(long pool) {
+        PgPool known = followed.pool(pool);
+        return known == null ? 0 : (long) (usedBytes(pool) * Math.max(1, followed.rawUsedRate(known)));
+    }
+
     private long perCopy(long id, long rawBytes) {
         PgPool pool = followed.pool(id);
         return pool == null ? 0 : (long) (rawBytes / Math.max(1, followed.rawUsedRate(pool)));
