@@ -4,20 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.spirula.common.deployment.HostMaintenance;
+import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.UpActing;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityName;
-import io.spirula.host.plan.MonitorTurn;
+import io.spirula.common.types.Errno;
 import io.spirula.it.support.Tier;
 import io.spirula.librados.AsyncRados;
+import io.spirula.librados.IoCtx;
 import io.spirula.mgr.plan.CatchUp;
 import io.spirula.mgr.plan.ClusterCommand;
 import io.spirula.mgr.plan.ClusterState;
 import io.spirula.mgr.plan.FaultTolerance;
+import io.spirula.mgr.plan.HostReport;
 import io.spirula.mgr.plan.KnownDisk;
 import io.spirula.mgr.plan.Layout;
 import io.spirula.mgr.plan.LayoutPlan;
@@ -27,7 +29,6 @@ import io.spirula.mgr.plan.PgSummary;
 import io.spirula.mgr.plan.PoolPlan;
 import io.spirula.mgr.plan.RecoveryPlan;
 import io.spirula.mgr.plan.RetiredDisk;
-import io.spirula.mgr.plan.SupersededDisk;
 import io.spirula.mon.auth.JoinKeyNames;
 import io.spirula.mon.daemon.StoppedMonitor;
 import io.spirula.rgw.store.rados.GatewayPools;
@@ -47,6 +48,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -54,7 +56,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the decisions of {@code spirula server} on simulated clusters, under checked clients. */
+/** Runs the plans of the manager and of {@code spirula server} on simulated clusters, under checked clients. */
 @Tag(Tier.CI)
 class ServerPlansTest {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
@@ -120,12 +122,57 @@ class ServerPlansTest {
             return ClusterState.parse(await(admin.monCommand(command.json())));
         }
 
-        /** Repeats one of the manager's checks until it passes. */
-        void awaitConsent(ClusterCommand check) {
-            for (int second = 0; await(admin.monCommand(check.json())).code() != 0; second++) {
-                assertThat(second).as(cluster::state).isLessThan(600);
+        /** Waits for the manager's work. The condition may step the simulation. */
+        void awaitThat(BooleanSupplier condition) {
+            for (int second = 0; !condition.getAsBoolean(); second++) {
+                assertThat(second).as(cluster::state).isLessThan(900);
                 simulation.runFor(Duration.ofSeconds(1));
             }
+        }
+
+        /** Gives an order, and repeats it while the manager asks for that. */
+        void order(ClusterCommand command) {
+            awaitThat(() -> {
+                var result = await(admin.monCommand(command.json()));
+                return result.code() != -Errno.EAGAIN && result.orThrow().code() == 0;
+            });
+        }
+
+        /** Starts a server that does nothing but report a missing disk. */
+        void reportAbsent(KnownDisk disk) {
+            String name = HostReport.keyOf(disk.host()).toString();
+            List<String> caps = List.of("mon", "allow *", "mgr", "allow *");
+            String key = ask(ClusterCommand.of("auth get-or-create", "entity", name, "caps", caps))
+                    .at("/0/key")
+                    .asText();
+            AsyncRados server = await(cluster.clientWithoutTimeouts(new SimHost(simulation, disk.host()))
+                            .name(name)
+                            .key(key)
+                            .connectAsync())
+                    .async();
+            repeat(() -> new HostReport(
+                            disk.host(),
+                            "10.1.0.1",
+                            List.of(),
+                            new HostReport.Release("1", "1", "1"),
+                            new HostReport.Abilities(false, false, false),
+                            new TreeMap<>(),
+                            new TreeMap<>(),
+                            new TreeMap<>(),
+                            cluster.osds().get(disk.osd()).isUp() ? List.of() : List.of(disk.osd()),
+                            List.of(),
+                            HostReport.Scan.NONE,
+                            0)
+                    .send(server));
+        }
+
+        private void repeat(Runnable task) {
+            task.run();
+            cluster.later(Duration.ofSeconds(3), () -> repeat(task));
+        }
+
+        long weightOf(int osd) {
+            return Objects.requireNonNullElse(cluster.osdMap().crushMap().itemWeight(osd), 0);
         }
 
         /** Returns the PGs that would find too few OSDs without one. */
@@ -154,26 +201,24 @@ class ServerPlansTest {
             return Objects.requireNonNull(cluster.osdMap().pool(cluster.osdMap().poolId(name)));
         }
 
-        /** Follows the plan, as a server that is often killed between two commands, until nothing is left to do. */
+        /** Lets managers that often crash between two commands follow the plans, until nothing is left to do. */
         void settle() {
-            settle(0);
-        }
-
-        /** Settles as if the pools used that many further bytes. */
-        void settle(long moreBytes) {
             RandomGenerator random = simulation.newRandom();
             for (int round = 0, quiet = 0; quiet < 3; round++) {
                 assertThat(round).as(cluster::state).isLessThan(200);
                 ClusterState before = state();
-                List<ClusterCommand> due = PoolPlan.next(new ClusterState(
-                        before.map(),
-                        before.monitors(),
-                        before.quorum(),
-                        before.records(),
-                        before.actingSizes(),
-                        before.rawBytes() + moreBytes));
-                due.stream().takeWhile(_ -> random.nextInt(10) > 0).forEach(this::run);
-                simulation.runFor(Duration.ofSeconds(2));
+                boolean isDone =
+                        PoolPlan.next(before).isEmpty() && NodePlan.next(before).isEmpty();
+                SimMonitor leader = cluster.leader();
+                if (!isDone && random.nextInt(3) == 0) {
+                    leader.afterWrites(random.nextInt(1, 20), leader::crash);
+                }
+                simulation.runFor(Duration.ofSeconds(3));
+                leader.afterWrite(() -> {});
+                if (!leader.host().isUp()) {
+                    leader.restart();
+                    simulation.runFor(Duration.ofSeconds(15));
+                }
                 before.map()
                         .pools()
                         .forEach((id, pool) -> assertThat(
@@ -182,7 +227,7 @@ class ServerPlansTest {
                                 .isGreaterThanOrEqualTo(pool.minSize()));
                 boolean isClean = await(PgSummary.read(admin)).stream()
                         .allMatch(pg -> pg.states().contains("clean"));
-                quiet = due.isEmpty() && isClean ? quiet + 1 : 0;
+                quiet = isDone && isClean ? quiet + 1 : 0;
             }
         }
 
@@ -193,14 +238,15 @@ class ServerPlansTest {
             IntStream.of(first)
                     .forEach(osd -> monitors.put(
                             KnownDisk.monitorName(real.map().osd(osd).uuid()), EntityAddr.NONE));
+            // No server creates monitors here, so the manager passes over one disk after the other.
+            Map<String, String> records = new TreeMap<>(real.records());
+            records.keySet().removeIf(key -> key.startsWith(MonitorPlan.PASSED_OVER));
             for (int step = 0; step < 20; step++) {
                 var state = new ClusterState(
-                        real.map(), Map.copyOf(monitors), List.copyOf(monitors.keySet()), real.records(), Map.of(), 0);
+                        real.map(), Map.copyOf(monitors), List.copyOf(monitors.keySet()), records, Map.of(), 0);
                 MonitorPlan plan = MonitorPlan.of(state);
-                plan.addition().ifPresent(disk -> monitors.put(disk.monitor(), EntityAddr.NONE));
-                plan.removal()
-                        .ifPresent(command -> monitors.remove(
-                                String.valueOf(command.arguments().get("name"))));
+                plan.addition().ifPresent(name -> monitors.put(name, EntityAddr.NONE));
+                plan.removal().ifPresent(monitors::remove);
                 assertThat(monitors.size()).isGreaterThanOrEqualTo(first.length);
                 if (monitors.equals(state.monitors())) {
                     return state;
@@ -210,18 +256,18 @@ class ServerPlansTest {
         }
 
         /** Puts the hosts on nodes, and returns the number of OSDs that move for that. */
-        int schedule(String nodes) {
+        long schedule(String nodes) {
+            ClusterState before = state();
             for (int id = 0; id < nodes.length(); id++) {
                 NodePlan.register(state(), cluster.osds().get(id).crushHost(), nodes.substring(id, id + 1))
                         .ifPresent(this::run);
             }
-            List<ClusterCommand> moves = NodePlan.next(state());
-            moves.stream().limit(1).forEach(this::run); // The server is killed after the first.
-            NodePlan.next(state()).forEach(this::run);
             settle();
-            assertThat(NodePlan.next(state())).isEmpty();
             requireCompleteMappings();
-            return moves.size();
+            ClusterState after = state();
+            return IntStream.range(0, nodes.length())
+                    .filter(osd -> !before.hostOf(osd).equals(after.hostOf(osd)))
+                    .count();
         }
 
         Optional<String> lack(CatchUp server) {
@@ -291,11 +337,11 @@ class ServerPlansTest {
     void aPoolThatIsCreatedWhileTheOthersGetACopyGetsItToo() {
         Site site = new Site(1, 2, 1, Layout.forDisks(1), 0);
         site.add(1);
-        simulation.runFor(Duration.ofSeconds(10));
-        List<ClusterCommand> due = PoolPlan.next(site.state());
-        assertThat(due).anyMatch(command -> command.prefix().equals("osd pool set"));
+        assertThat(simulation.runUntil(
+                        () -> site.cluster.osdMap().pools().values().stream().anyMatch(pool -> pool.size() == 2),
+                        PATIENCE))
+                .isTrue();
         site.run(ClusterCommand.of("osd pool create", "pool", "late", "pg_num", 1, "size", 1));
-        due.forEach(site::run);
         site.settle();
         assertThat(site.pool("late").size()).isEqualTo(2);
     }
@@ -324,40 +370,33 @@ class ServerPlansTest {
         KnownDisk old = site.state().disks().getFirst();
         osds.getFirst().crash();
         site.run(ClusterCommand.forOsd("osd down", 0));
+        site.reportAbsent(old);
         site.add(3);
-        assertThat(SupersededDisk.next(site.state(), List.of(old)))
-                .as("another directory")
-                .isEmpty();
+        simulation.runFor(Duration.ofSeconds(20));
+        assertThat(site.weightOf(0)).as("another directory").isPositive();
 
-        site.run(new KnownDisk(3, site.cluster.osdMap().osd(3).uuid(), old.host(), "sd3", old.path()).register());
         osds.get(1).crash();
         osds.get(3).crash();
         assertThat(simulation.runUntil(() -> site.cluster.osdMap().numUpOsds() == 1, PATIENCE))
                 .isTrue();
-        assertThat(SupersededDisk.next(site.state(), List.of(old)))
-                .as("no successor runs")
-                .isEmpty();
+        site.run(new KnownDisk(3, site.cluster.osdMap().osd(3).uuid(), old.host(), "sd3", old.path()).register());
+        simulation.runFor(Duration.ofSeconds(20));
+        assertThat(site.weightOf(0)).as("no successor runs").isPositive();
         osds.get(3).restart();
-        assertThat(simulation.runUntil(osds.get(3)::isActive, PATIENCE)).isTrue();
-        SupersededDisk.next(site.state(), List.of(old)).forEach(site::run);
-        assertThat(MonitorPlan.of(site.state()).wanted()).doesNotContain(old);
+        site.awaitThat(() -> site.weightOf(0) == 0);
+        assertThat(MonitorPlan.of(site.state()).wanted()).doesNotContain(old.monitor());
         simulation.runFor(Duration.ofMinutes(1));
-        ClusterCommand purge = SupersededDisk.purge(old).getFirst();
-        assertThat(await(site.admin.monCommand(purge.json())).code())
-                .as("a copy is missing")
-                .isNotZero();
+        assertThat(site.cluster.osdMap().exists(0)).as("a copy is missing").isTrue();
 
         if (returns) {
             site.add(0);
-            SupersededDisk.returned(site.state(), old.host()).forEach(site::run);
-            assertThat(site.cluster.osdMap().crushMap().itemWeight(0)).isEqualTo(0x10000);
+            site.awaitThat(() -> site.weightOf(0) == 0x10000);
             site.add(1);
         } else {
             site.add(1);
-            site.awaitConsent(purge);
-            SupersededDisk.purge(old).forEach(site::run);
-            assertThat(site.cluster.osdMap().exists(0)).isFalse();
+            site.awaitThat(() -> !site.cluster.osdMap().exists(0));
         }
+        simulation.runFor(Duration.ofSeconds(10));
         assertThat(site.state().records().keySet()).noneMatch(key -> key.startsWith("superseded"));
         site.settle();
         osds.get(2).crash();
@@ -401,11 +440,22 @@ class ServerPlansTest {
         site.settle();
         site.requireCompleteMappings();
 
+        // The least CRUSH weight stands for 16 MiB, and each host would get a quarter of 64 MiB.
+        IoCtx data = await(site.admin.ioCtx(GatewayPools.DATA));
+        List<Bytes> large =
+                IntStream.range(0, 8).mapToObj(i -> Bytes.of("large" + i)).toList();
+        large.forEach(name -> await(data.async().writeFull(name, Bytes.wrap(new byte[4 << 20]))));
+        simulation.runFor(Duration.ofSeconds(15));
+        Layout layout = PoolPlan.layout(site.state()).orElseThrow();
+        site.run(ClusterCommand.removeRecord("layout")); // The plans rest until the new OSDs have their weights.
         site.add(1, 2, 3);
-        IntStream.of(1, 2, 3).forEach(osd -> site.setTebibytes(osd, 0.5));
-        site.settle(4L << 40);
+        IntStream.of(0, 1, 2, 3, 4, 8, 12).forEach(osd -> site.run(ClusterCommand.reweight(osd, osd < 4 ? 1 : 21)));
+        site.run(ClusterCommand.putRecord("layout", layout));
+        site.settle();
         assertThat(FaultTolerance.ofHosts(site.withPlannedMonitors(0))).isEqualTo(new FaultTolerance(0, 0));
 
+        large.forEach(name -> await(data.async().remove(name)));
+        simulation.runFor(Duration.ofSeconds(15));
         site.settle();
         assertThat(site.state().rawBytes()).isPositive();
         site.requireCompleteMappings();
@@ -416,16 +466,13 @@ class ServerPlansTest {
     @Test
     void aDiskWhoseMonitorNeverJoinsLetsTheOthersGoFirst() {
         Site site = new Site(1, 2, 1, Layout.forDisks(2), 0, 1);
-        String stuck = site.state().disks().getFirst().monitor();
-        MonitorTurn turn = new MonitorTurn(0);
+        site.readAll();
+        List<String> monitors =
+                site.state().disks().stream().map(KnownDisk::monitor).toList();
 
-        List<Integer> chosen = new ArrayList<>();
-        for (int minute : new int[] {0, 1, 2, 30, 62, 63}) {
-            turn.next(site.state(), stuck, Duration.ofMinutes(minute).toNanos()).ifPresent(site::run);
-            chosen.add(MonitorPlan.of(site.state()).addition().orElseThrow().osd());
+        for (String turn : List.of(monitors.get(0), monitors.get(1), "", monitors.get(0))) {
+            site.awaitThat(() -> turn.equals(site.state().records().getOrDefault(MonitorPlan.TURN, "")));
         }
-
-        assertThat(chosen).containsExactly(0, 0, 1, 1, 0, 0);
     }
 
     @Test
@@ -442,7 +489,7 @@ class ServerPlansTest {
         site.readAll();
     }
 
-    /** Sends the commands of {@code spirula remove-osd}, while another OSD restarts. */
+    /** Another OSD restarts during the drain. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aRemovedDiskTakesNoCopyWithIt(boolean isDead) {
@@ -454,20 +501,21 @@ class ServerPlansTest {
         }
         assertThat(site.unplacedWithout(3)).isEmpty();
 
-        site.setTebibytes(3, 0);
+        site.awaitThat(() -> !isDead
+                || await(site.admin.monCommand(ClusterCommand.forOsd("osd ok-to-replace", 3)
+                                        .json()))
+                                .code()
+                        == 0);
+        site.order(ClusterCommand.of("orch osd rm", "osd_id", List.of("3")));
         simulation.runFor(Duration.ofMillis(200));
         osds.getFirst().crash();
         site.cluster.later(Duration.ofSeconds(20), osds.getFirst()::restart);
-        site.awaitConsent(ClusterCommand.of("osd safe-to-destroy", "ids", List.of("3"), "format", "plain"));
-        assertThat(MonitorPlan.of(site.state()).wanted()).hasSize(isDead ? 3 : 4);
-        site.run(RetiredDisk.request(disk));
-        assertThat(MonitorPlan.of(site.state()).wanted()).hasSize(3).doesNotContain(disk);
-        osds.getLast().crash();
-        site.run(ClusterCommand.forOsd("osd down", 3));
-        site.awaitConsent(ClusterCommand.forOsd("osd ok-to-replace", 3));
-        site.run(ClusterCommand.of("osd destroy", "id", 3, "yes_i_really_mean_it", true));
-        RetiredDisk.forget(3).forEach(site::run);
-        site.run(ClusterCommand.of("osd purge", "id", 3, "yes_i_really_mean_it", true));
+        if (!isDead) {
+            site.awaitThat(() -> RetiredDisk.isRetired(site.state(), disk));
+            assertThat(MonitorPlan.of(site.state()).wanted()).hasSize(3).doesNotContain(disk.monitor());
+            osds.getLast().crash();
+        }
+        site.awaitThat(() -> !site.cluster.osdMap().exists(3));
         site.settle();
 
         assertThat(site.ask(ClusterCommand.of("health")).path("checks").fieldNames())
@@ -484,12 +532,9 @@ class ServerPlansTest {
         Site site = new Site(1, 4, 4, Layout.forDisks(3), 0, 1, 2, 3);
         site.readAll();
         String host = site.cluster.osds().getLast().crushHost();
-        String key = HostMaintenance.KEYS + host;
-        var record = new HostMaintenance(HostMaintenance.Phase.ENTERED, true, List.of("osd.3"));
         site.run(ClusterCommand.of("config set", "who", "mon", "name", "mon_osd_down_out_interval", "value", "30"));
 
-        site.run(ClusterCommand.of("config-key set", "key", key, "val", record.encode()));
-        site.run(ClusterCommand.of("osd set-group", "flags", "noout", "who", List.of(host)));
+        site.order(ClusterCommand.of("orch host maintenance enter", "hostname", host));
         site.cluster.osds().getLast().crash();
         simulation.runFor(Duration.ofMinutes(2));
         assertThat(site.state().isInMaintenance(host)).isTrue();
@@ -499,8 +544,7 @@ class ServerPlansTest {
                         .asText())
                 .startsWith("host " + host + " is in maintenance, with osd.3");
 
-        site.run(ClusterCommand.of("osd unset-group", "flags", "noout", "who", List.of(host)));
-        site.run(ClusterCommand.of("config-key rm", "key", key));
+        site.order(ClusterCommand.of("orch host maintenance exit", "hostname", host, "offline", true));
         assertThat(simulation.runUntil(() -> !site.cluster.osdMap().isIn(3), PATIENCE))
                 .isTrue();
         assertThat(site.ask(ClusterCommand.of("health")).path("checks").has("HOST_IN_MAINTENANCE"))
