@@ -34,6 +34,9 @@ final class HostSystem {
         this.host = host;
         helper = Helper.of(host.daemons.options());
         gateway = new GatewayUnit(host.link.membership().host(), helper);
+        if (host.hasMoved) {
+            gateway.restart();
+        }
     }
 
     void start() {

@@ -52,6 +52,10 @@ final class RunningHost {
     private final String key;
     private final Discovery discovery;
     private volatile CompletableFuture<Boolean> news = new CompletableFuture<>();
+
+    /** Whether the daemons have been restarted, because this host or all monitors have other addresses. */
+    final boolean hasMoved;
+
     private @Nullable ClusterAdmin admin;
     private @Nullable ClusterFollower follower;
     private String absence = "";
@@ -59,17 +63,18 @@ final class RunningHost {
     /**
      * Starts the daemons of prepared disks.
      *
-     * @param addsDisks whether empty directories may become further disks
+     * @param isFirstRun false after a change of addresses, when empty directories may not become further disks
      */
     RunningHost(
             DaemonOwner process,
             ServerOptions options,
             DiskSet disks,
             Membership membership,
-            boolean addsDisks,
+            boolean isFirstRun,
             Discovery discovery,
             DaemonLogControl log) {
         this.discovery = discovery;
+        hasMoved = !isFirstRun;
         this.process = process;
         this.disks = disks;
         key = options.secrets().text().open(membership.key(), "the disks' labels");
@@ -77,7 +82,7 @@ final class RunningHost {
         daemons = new HostDaemons(
                 options, disks.isHome(), () -> memory(0), link::membership, discovery, this::presentMonitors, log);
         services = new HostServices(daemons);
-        disks.all().forEach(disk -> agents.add(new DiskAgent(disk, link, daemons, addsDisks && disks.isNew(disk))));
+        disks.all().forEach(disk -> agents.add(new DiskAgent(disk, link, daemons, isFirstRun && disks.isNew(disk))));
         agents.forEach(agent -> agent.start(disks));
     }
 

@@ -121,7 +121,9 @@ public final class Spirula {
             @Option(
                             names = "--join",
                             paramLabel = "TOKEN",
-                            description = "Run on the new host itself, without ssh; see 'spirula token'.")
+                            defaultValue = "${env:SPIRULA_JOIN_TOKEN}",
+                            description =
+                                    "Run on the new host itself, without ssh; see 'spirula token'. Or set SPIRULA_JOIN_TOKEN.")
                     @Nullable
                     String token,
             @Option(

@@ -14,6 +14,18 @@ public final class IgnoredCommandArguments {
             "timeout",
             "fs volume create",
             "placement",
+            "orch device ls",
+            "refresh|wide",
+            "orch host drain",
+            "force",
+            "orch host label rm",
+            "force",
+            "orch host rescan",
+            "with_summary",
+            "orch ps",
+            "refresh",
+            "orch status",
+            "detail",
             "osd pool create",
             "expected_num_objects",
             "pg dump_json",
@@ -36,7 +48,8 @@ public final class IgnoredCommandArguments {
 
     /** Returns whether an argument of a command, or a setting that it changes, has no effect. */
     public static boolean isListed(String prefix, String name) {
-        return name.equals(ARGUMENTS.get(prefix)) || SETTINGS.containsKey(prefix) && name.matches(SETTINGS.get(prefix));
+        return ARGUMENTS.containsKey(prefix) && name.matches(ARGUMENTS.get(prefix))
+                || SETTINGS.containsKey(prefix) && name.matches(SETTINGS.get(prefix));
     }
 
     /**

@@ -134,7 +134,7 @@ class DeploymentTest {
         assertThat(load.refusal("spirula upgrade /root/other.deb")).contains("s390x");
 
         lab.startInBackground(1, UPGRADE, "/tmp/upgrade");
-        lab.run(3, "timeout 200 sh -c 'until [ -e /usr/lib/spirula/bin/ceph.dpkg-new ] || ! pgrep java; do :; done'");
+        lab.run(3, "timeout 200 sh -c 'until [ -e /usr/lib/spirula/bin/ceph.dpkg-new ]; do :; done'");
         lab.lab("kill", "3").ok();
         assertThat(Await.that(
                         "the upgrade ends",

@@ -83,7 +83,8 @@ class SecondDayTest {
         lab.run(4, "spirula add-host 10.99.0.4 --join " + token()).ok();
         load.run("spirula add-osd h4 /srv/a /srv/b");
         assertThat(load.run("ceph orch host ls")).contains("4 hosts in cluster");
-        assertThat(lab.run(3, "pgrep -c -u ceph java").ok().out()).isEqualTo("3\n");
+        assertThat(lab.run(3, "pgrep -c -u ceph -f runtime/bin/java").ok().out())
+                .isEqualTo("3\n");
         Await.that(
                 "three copies",
                 CheckedLoad.PATIENCE,

@@ -272,7 +272,7 @@ class ArchitectureTest {
         "IoCtxRuntime,    rbd",
         "RawOperations,   rbd|rgw.store.rados|tools.rados",
         "ClientBootstrap, mgr.client|mgr.volumes.client|rgw.daemon|testing|tools",
-        "ClusterAccess,   host.plan|rbd|rgw.daemon|rgw.migration|rgw.store.rados|testing|tools",
+        "ClusterAccess,   mgr.plan|rbd|rgw.daemon|rgw.migration|rgw.store.rados|testing|tools",
     })
     void eachInternalClassOfTheClientHasItsOwnUsers(String name, String users) { // Others use the public API.
         check(classes()

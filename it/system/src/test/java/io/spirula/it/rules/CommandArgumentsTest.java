@@ -176,6 +176,8 @@ class CommandArgumentsTest {
 
                 // A confirmation that is not needed has its effect: the command runs.
                 .filter(name -> !name.equals("format") && !name.startsWith("yes_i_really"))
+                // OrchestratorModule reads this one for all orders.
+                .filter(name -> !name.equals("dry_run") || !spec.prefix().startsWith("orch "))
                 .filter(name -> constants.stream().noneMatch(constant -> yields(constant, name)))
                 .map(name -> spec.prefix() + ": " + name);
     }
@@ -193,7 +195,7 @@ class CommandArgumentsTest {
         }
         for (String line : lines) {
             String[] columns = line.split("\t", -1);
-            if (!line.startsWith("#")) {
+            if (!line.startsWith("#") && !line.contains("\thandler orch unsupported\t")) { // Always refused.
                 CommandSpec spec = CommandSpec.parse(columns[4], "", "", "", Integer.parseInt(columns[2]));
                 String words =
                         columns[3].startsWith("handler ") ? columns[3].substring("handler ".length()) : spec.prefix();
