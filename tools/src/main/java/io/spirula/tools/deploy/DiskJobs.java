@@ -1,5 +1,6 @@
 package io.spirula.tools.deploy;
 
+import io.spirula.common.types.Errno;
 import io.spirula.common.types.Uuid;
 import io.spirula.host.ReplacementRequest;
 import io.spirula.host.disk.DiskContents;
@@ -111,11 +112,17 @@ record DiskJobs(Deployment deployment) {
     /** @param endsEncryption whether an encrypted OSD may get a plain disk */
     void replace(int osd, String path, LayoutOptions layout, boolean endsEncryption) {
         layout.check(List.of(path));
-        ClusterState state = deployment.state();
-        if (!state.map().exists(osd) && wasReplaced(state, osd, path)) {
+        try {
+            replace(deployment.state(), osd, path, layout, endsEncryption);
+        } catch (DeployException e) {
+            if (e.errno != Errno.ENOENT || !wasReplaced(deployment.state(), osd, path)) {
+                throw e;
+            }
             deployment.out().println(path + " has replaced osd." + osd + " already");
-            return;
         }
+    }
+
+    private void replace(ClusterState state, int osd, String path, LayoutOptions layout, boolean endsEncryption) {
         if (!endsEncryption && !layout.isEncrypted && new EncryptionDiagnosis(deployment).isEncrypted(osd, state)) {
             throw new DeployException("osd." + osd + " is encrypted: give --dmcrypt, or --no-dmcrypt for a plain disk");
         }
