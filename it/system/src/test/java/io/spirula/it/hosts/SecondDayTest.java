@@ -83,6 +83,7 @@ class SecondDayTest {
         lab.run(4, "spirula add-host 10.99.0.4 --join " + token()).ok();
         load.run("spirula add-osd h4 /srv/a /srv/b");
         assertThat(load.run("ceph orch host ls")).contains("4 hosts in cluster");
+        assertThat(load.run("ceph osd stat")).contains("8 up");
         assertThat(lab.run(3, "pgrep -c -u ceph -f runtime/bin/java").ok().out())
                 .isEqualTo("3\n");
         Await.that(
