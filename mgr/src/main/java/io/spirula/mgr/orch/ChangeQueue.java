@@ -13,6 +13,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.plan.ClusterCommand;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -82,13 +83,26 @@ final class ChangeQueue {
         return monitor.commit();
     }
 
-    /** Commits a plan's commands one after the other, and stops at the first that fails. */
+    /**
+     * Commits a plan's commands one after the other, and stops at the first that fails. A CRUSH weight is committed
+     * together with the record that follows it, because that tells what the weight means.
+     */
     CompletableFuture<Void> commitEach(List<ClusterCommand> commands) {
-        return AsyncLoop.each(commands, command -> {
-            if (!command.prefix().startsWith("config-key")) {
-                monitor.log(LogEntry.Level.INFO, "orchestrator: " + CommandInvocation.shown(command.toString()));
+        List<List<ClusterCommand>> steps = new ArrayList<>();
+        String previous = "";
+        for (ClusterCommand command : commands) {
+            if (!previous.equals("osd crush reweight") || !command.prefix().equals("config-key set")) {
+                steps.add(new ArrayList<>());
             }
-            return commit(List.of(command));
+            steps.getLast().add(command);
+            previous = command.prefix();
+        }
+        return AsyncLoop.each(steps, step -> {
+            ClusterCommand first = step.getFirst();
+            if (!first.prefix().startsWith("config-key")) {
+                monitor.log(LogEntry.Level.INFO, "orchestrator: " + CommandInvocation.shown(first.toString()));
+            }
+            return commit(step);
         });
     }
 }

@@ -9,6 +9,7 @@ import io.spirula.common.types.Uuid;
 import io.spirula.mgr.plan.ClusterCommand;
 import io.spirula.mgr.plan.ClusterState;
 import io.spirula.mgr.plan.DiskRemoval;
+import io.spirula.mgr.plan.HostRecord;
 import io.spirula.mgr.plan.KnownDisk;
 import io.spirula.mgr.plan.RetiredDisk;
 import io.spirula.mgr.plan.SupersededDisk;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Drains OSDs, and removes or replaces them. The purge comes last, so that no new OSD gets the id meanwhile. */
 record DiskRemovalJob(Inventory inventory) {
@@ -96,7 +98,7 @@ record DiskRemovalJob(Inventory inventory) {
                 osd,
                 entry.uuid().toString(),
                 inventory.hostOf(osd),
-                state().weightOf(osd),
+                inventory.map().crushMap().parent(osd) == null ? DiskRemoval.NO_WEIGHT : state().weightOf(osd),
                 successor,
                 mayErase,
                 keepsId,
@@ -111,7 +113,21 @@ record DiskRemovalJob(Inventory inventory) {
                         removal.begun().store());
     }
 
-    /** Gives OSDs their weights back, unless they have been given up already. */
+    /** Returns the changes that begin the removal of an OSD without any check. */
+    List<ClusterCommand> drain(int osd) {
+        return begin(record(osd, "", false, false));
+    }
+
+    /** Returns the command that lets a host serve again, if it is being drained. */
+    List<ClusterCommand> endDrain(String host) {
+        HostRecord record = state().host(host);
+        return record.state() == HostRecord.State.DRAINING || record.state() == HostRecord.State.LEAVING
+                ? List.of(record.with(next -> next.state = HostRecord.State.SERVING)
+                        .store(host))
+                : List.of();
+    }
+
+    /** Gives OSDs their weights back, unless they have been given up already. Their hosts serve again. */
     List<ClusterCommand> cancel(List<Integer> osds) {
         List<ClusterCommand> changes = new ArrayList<>();
         for (int osd : osds) {
@@ -121,6 +137,7 @@ record DiskRemovalJob(Inventory inventory) {
                         if (removal.weight() > 0 && state().weightOf(osd) == 0) {
                             changes.add(ClusterCommand.reweight(osd, removal.weight()));
                         }
+                        changes.addAll(endDrain(removal.host()));
                         changes.addAll(withdraw(removal));
                     });
         }
@@ -157,9 +174,10 @@ record DiskRemovalJob(Inventory inventory) {
         List<ClusterCommand> changes = new ArrayList<>();
         if (!state().isDestroyed(osd)) {
             requireUnneeded(List.of(osd));
+            changes.add(DiskRemoval.noteSuccessor(inventory.map().osd(osd).uuid(), false));
             changes.add(giveUp("osd destroy-actual", osd));
         }
-        changes.add(ClusterCommand.removeRecord(DiskRemoval.RECORDS + osd));
+        state().removal(osd).ifPresent(removal -> changes.addAll(withdraw(removal)));
         changes.add(ClusterCommand.putRecord(RESIZE + osd, true));
         return Order.of(Integer.toString(osd), changes);
     }
@@ -186,10 +204,16 @@ record DiskRemovalJob(Inventory inventory) {
             return afterDestruction(removal, waits);
         }
         if (!removal.successor().isEmpty()) {
-            return Step.await("its successor has yet to start");
+            return DiskRemoval.hasReplaced(state(), Uuid.parse(removal.successor()))
+                    ? Step.await("its successor has yet to start")
+                    : Step.run(withdraw(removal)); // The successor has been removed.
+        }
+        if (state().weightOf(osd) > 0 && removal.weight() == DiskRemoval.NO_WEIGHT) { // It has started meanwhile.
+            return Step.run(begin(record(osd, "", removal.keepsId(), removal.zaps())));
         }
         if (state().weightOf(osd) > 0) { // The operator has given it a weight again.
-            return Step.run(withdraw(removal));
+            return Step.run(Stream.concat(endDrain(removal.host()).stream(), withdraw(removal).stream())
+                    .toList());
         }
         if (!inventory.safety().isDrained(osd)) {
             return Step.await(inventory.safety().pgsOn(osd) + " PGs are still on it"
@@ -229,11 +253,14 @@ record DiskRemovalJob(Inventory inventory) {
                     ? Step.run(List.of(ClusterCommand.removeRecord(erasure)))
                     : Step.await("its server has yet to delete its store");
         }
-        if (removal.keepsId()) {
-            return Step.run(withdraw(removal));
-        }
-        List<ClusterCommand> commands = new ArrayList<>(RetiredDisk.forget(removal.osd()));
+        List<ClusterCommand> commands = new ArrayList<>();
         commands.add(DiskRemoval.noteSuccessor(Uuid.parse(removal.uuid()), false));
+        if (removal.keepsId()) {
+            commands.addAll(withdraw(removal));
+            return Step.run(commands);
+        }
+        commands.add(ClusterCommand.removeRecord(RESIZE + removal.osd()));
+        commands.addAll(RetiredDisk.forget(removal.osd()));
         commands.add(giveUp("osd purge-actual", removal.osd()));
         commands.add(removal.forget());
         return Step.run(commands);
@@ -245,9 +272,10 @@ record DiskRemovalJob(Inventory inventory) {
         for (KnownDisk disk : state().disks()) {
             int osd = disk.osd();
             if (state().records().containsKey(RESIZE + osd)
-                    && !state().hostOf(osd).isEmpty()) {
+                    && !state().hostOf(osd).isEmpty()
+                    && !hasBegun(osd)) {
                 inventory.sizeOf(osd).ifPresent(size -> {
-                    if (Math.abs(state().weightOf(osd) - size) > SIZE_TOLERANCE * size && !hasBegun(osd)) {
+                    if (Math.abs(state().weightOf(osd) - size) > SIZE_TOLERANCE * size) {
                         commands.add(ClusterCommand.reweight(osd, size));
                     }
                     commands.add(ClusterCommand.removeRecord(RESIZE + osd));

@@ -31,6 +31,7 @@ record HostRemovalJob(Inventory inventory) {
                 refused + "no server runs its daemons. Run 'spirula adopt' first, or stop them yourself");
         HostRecord record = state.host(host).with(next -> {
             next.state = next.state == HostRecord.State.LEAVING ? next.state : goal;
+            HostWishes.failOrders(next, host + " is being drained");
             next.hasHome |= state.monitors().containsKey(host); // The monitor of a lost host goes, whoever has run it.
         });
         requireSuccessors(host, record, running, refused);
@@ -80,17 +81,12 @@ record HostRemovalJob(Inventory inventory) {
     }
 
     Order cancel(String host) {
-        List<ClusterCommand> changes = new ArrayList<>(new DiskRemovalJob(inventory).cancel(inventory.osdsOf(host)));
-        changes.add(serve(host));
-        return Order.of(host + " serves again", changes);
-    }
-
-    private ClusterCommand serve(String host) {
-        return inventory
-                .state()
-                .host(host)
-                .with(next -> next.state = HostRecord.State.SERVING)
-                .store(host);
+        DiskRemovalJob disks = new DiskRemovalJob(inventory);
+        return Order.of(
+                host + " serves again",
+                Stream.concat(disks.endDrain(host).stream(), disks.cancel(inventory.osdsOf(host)).stream())
+                        .distinct()
+                        .toList());
     }
 
     List<ClusterCommand> next() {
@@ -111,8 +107,11 @@ record HostRemovalJob(Inventory inventory) {
     private List<ClusterCommand> advance(String host, HostRecord record) {
         ClusterState state = inventory.state();
         List<Integer> osds = inventory.osdsOf(host);
-        if (osds.stream().anyMatch(osd -> state.removal(osd).isEmpty())) { // Its removal was cancelled, or it is new.
-            return List.of(serve(host));
+        // Such an OSD is new, or an earlier removal has kept its id.
+        List<Integer> left =
+                osds.stream().filter(osd -> state.removal(osd).isEmpty()).toList();
+        if (!left.isEmpty()) {
+            return new DiskRemovalJob(inventory).drain(left.getFirst());
         }
         if (record.state() != HostRecord.State.LEAVING
                 || !osds.isEmpty()

@@ -59,12 +59,18 @@ record HostWishes(Inventory inventory) {
             next.hasHome = report.abilities().hasHome();
             next.address = report.address();
             next.version = HostReport.Release.version(report.release().running());
-            next.wantedAddress = next.wantedAddress.equals(report.address()) ? "" : next.wantedAddress;
+            // A server cannot move to an address that it lacks, and the gate would count it as stopped for ever.
+            if (next.wantedAddress.equals(report.address())
+                    || !report.addresses().contains(next.wantedAddress)) {
+                next.wantedAddress = "";
+            }
             next.restarts.entrySet().removeIf(report.restarts().entrySet()::contains);
             // A later OSD may get the id of one that is given up.
             next.stopped.removeIf(daemon -> Inventory.osdsAmong(List.of(daemon)).stream()
                     .anyMatch(osd ->
                             !inventory.map().exists(osd) || inventory.state().isDestroyed(osd)));
+            next.stopped.removeIf(daemon -> Inventory.ids("mon", List.of(daemon)).stream()
+                    .anyMatch(name -> !inventory.state().monitors().containsKey(name)));
             next.orders.replaceAll(order -> order.outcome() == null
                     ? order.with(order.id(), report.outcomes().get(order.id()))
                     : order);
@@ -74,13 +80,18 @@ record HostWishes(Inventory inventory) {
     private HostRecord expired(String host, HostRecord record, Waits waits) {
         boolean isAwaited =
                 !record.restarts().isEmpty() || record.orders().stream().anyMatch(order -> order.outcome() == null);
-        var failure = new DiskOrder.Outcome(List.of(), List.of(), "its server has stopped: run the command again");
         return isAwaited && waits.hasLasted("answer of " + host, ORDER_EXPIRY)
                 ? record.with(next -> {
                     next.restarts.clear();
-                    next.orders.replaceAll(order -> order.outcome() == null ? order.with(order.id(), failure) : order);
+                    failOrders(next, "its server has stopped: run the command again");
                 })
                 : record;
+    }
+
+    /** Ends the orders for a host's disks that have no outcome yet. */
+    static void failOrders(HostRecord.Builder record, String why) {
+        var failure = new DiskOrder.Outcome(List.of(), List.of(), why);
+        record.orders.replaceAll(order -> order.outcome() == null ? order.with(order.id(), failure) : order);
     }
 
     /** Returns the report of a host whose server can take an order now. */
@@ -181,11 +192,16 @@ record HostWishes(Inventory inventory) {
     }
 
     Order setAddress(String host, String address, boolean interruptsClients) {
-        HostReport report = inventory.report(host).orElse(null);
-        if (report != null && report.address().equals(address)) {
-            return change(host, host + " has the address " + address, next -> next.wantedAddress = "");
+        HostReport report = inventory.isOffline(host) ? null : requireOnline(host);
+        String wanted = inventory.state().host(host).wantedAddress();
+        if (wanted.equals(address)) {
+            return Order.of(host + " moves to " + address);
         }
         if (report != null) {
+            refuseIf(!wanted.isEmpty(), Errno.EAGAIN, host + " is moving to " + wanted + ", try again");
+            if (report.address().equals(address)) {
+                return Order.of(host + " has the address " + address);
+            }
             refuseIf(
                     report.addresses().isEmpty(),
                     Errno.EINVAL,
@@ -194,12 +210,15 @@ record HostWishes(Inventory inventory) {
                     !report.addresses().contains(address),
                     Errno.EINVAL,
                     host + " does not have the address " + address + ": give it that first");
-            // A host that has lost its old address is cut off already.
-            if (!interruptsClients && report.addresses().contains(report.address())) {
-                new StopGate(inventory).ofRestart(inventory.daemonsOf(host)).ifPresent(refusal -> {
-                    throw refusal.asError(host + " cannot restart: ", ". If clients may wait, add --interrupt-clients");
-                });
-            }
+        }
+        // A host that has lost its old address is cut off already.
+        boolean serves = report == null
+                ? !inventory.runningOn(host).isEmpty()
+                : report.addresses().contains(report.address());
+        if (serves && !interruptsClients) {
+            new StopGate(inventory).ofRestart(inventory.daemonsOf(host)).ifPresent(refusal -> {
+                throw refusal.asError(host + " cannot restart: ", ". If clients may wait, add --interrupt-clients");
+            });
         }
         return change(host, host + " moves to " + address, next -> next.wantedAddress = address);
     }

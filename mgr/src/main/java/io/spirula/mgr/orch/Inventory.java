@@ -217,7 +217,8 @@ record Inventory(
         return former.stream()
                 .filter(daemon ->
                         expected.contains(daemon) && !state.host(host).stopped().contains(daemon))
-                .filter(daemon -> osdsAmong(List.of(daemon)).stream().noneMatch(this::isRetired))
+                .filter(daemon ->
+                        osdsAmong(List.of(daemon)).stream().noneMatch(osd -> isRetired(osd) || state.isDestroyed(osd)))
                 .filter(daemon ->
                         !isRunning(daemon) || !problems.getOrDefault(daemon, "").isEmpty())
                 .toList();

@@ -1,7 +1,10 @@
 package io.spirula.mgr.orch;
 
+import static io.spirula.common.command.CommandPreconditions.refuseIf;
+
 import io.spirula.common.deployment.HostMaintenance;
 import io.spirula.common.maps.OsdState;
+import io.spirula.common.types.Errno;
 import io.spirula.mgr.plan.ClusterCommand;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,13 +56,18 @@ record MaintenanceJob(Inventory inventory) {
                 changes);
     }
 
-    /** @param isOffline whether to end the maintenance at once, so that the cluster recovers without the host */
+    /** @param isOffline whether to end the maintenance of an absent host at once, so that the cluster recovers */
     Order exit(String host, boolean isOffline) {
         HostMaintenance record = inventory.state().maintenances().get(host);
         if (record == null) {
             return Order.of(host + " is not in maintenance");
         }
-        return isOffline
+        refuseIf(
+                isOffline && inventory.report(host).isEmpty() && !inventory.isOffline(host),
+                Errno.EAGAIN,
+                "the server of " + host + " has yet to report, try again");
+        // A server that runs may be stopping its daemons just now, which the gate knows only from the record.
+        return isOffline && inventory.isOffline(host)
                 ? Order.of(host + " has left maintenance", end(host, record))
                 : Order.of(host + " leaves maintenance", store(host, record.in(HostMaintenance.Phase.LEAVING)));
     }

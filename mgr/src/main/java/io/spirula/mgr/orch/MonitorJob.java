@@ -20,10 +20,14 @@ record MonitorJob(Inventory inventory) {
                 .forEach(key -> commands.add(ClusterCommand.removeRecord(key)));
         MonitorPlan plan = MonitorPlan.of(state);
         // The gate has counted the present monitors for those that are about to stop.
-        List<String> stopping = Inventory.ids("mon", new StopGate(inventory).ordered());
+        StopGate gate = new StopGate(inventory);
+        List<String> stopping = Inventory.ids("mon", gate.ordered());
         boolean isCalm = state.quorum().stream().noneMatch(stopping::contains);
         plan.removal().filter(_ -> isCalm).map(MonitorPlan::remove).ifPresent(commands::add);
-        String turn = plan.addition().filter(_ -> isCalm).orElse("");
+        String turn = plan.addition()
+                .filter(name ->
+                        isCalm && state.hostOfMonitor(name).filter(gate::stops).isEmpty())
+                .orElse("");
         if (!turn.isEmpty()
                 && (waits.hasLasted("turn of " + turn, TURN)
                         || state.host(turn).hasHome() && inventory.isOffline(turn))) {

@@ -4,6 +4,7 @@ import static io.spirula.common.command.CommandPreconditions.invalidIf;
 import static io.spirula.common.command.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.CommandCatalog;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandOutputFormats;
@@ -22,9 +23,11 @@ import io.spirula.mgr.plan.Upgrade;
 import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
-import java.time.temporal.ChronoUnit;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -33,6 +36,7 @@ import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 
 /**
@@ -40,6 +44,10 @@ import java.util.stream.Stream;
  */
 record OrchListings(
         Supplier<Inventory> inventories, Supplier<List<Device>> devices, Function<Inventory, Overview> overviews) {
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
+                    "uuuu-MM-dd'T'HH:mm:ss.SSSSSS'Z'", Locale.ROOT)
+            .withZone(ZoneOffset.UTC);
+
     void register(CommandCatalog commands) {
         commands.on(
                 "orch describe",
@@ -69,7 +77,9 @@ record OrchListings(
         listings.forEach((prefix, listing) -> commands.on(prefix, call -> {
             Inventory now = inventories.get();
             refuseIf(now.servers().isEmpty(), Errno.ENOENT, UnsupportedFeatureCommands.NO_ORCHESTRATOR);
-            invalidIf(!call.format().matches("plain|json(-pretty)?"), "the formats are plain, json and json-pretty");
+            invalidIf(
+                    !call.string("format", "plain").matches("plain|json(-pretty)?"),
+                    "the formats are plain, json and json-pretty");
             return listing.apply(now, call);
         }));
     }
@@ -102,7 +112,7 @@ record OrchListings(
         invalidIf(
                 !pattern.matches("[\\w.?\\[\\]!-]*+(\\*[\\w.?\\[\\]!-]*+){0,3}"),
                 "host_pattern needs a name with up to three *");
-        PathMatcher glob = FileSystems.getDefault().getPathMatcher("glob:" + pattern);
+        PathMatcher glob = glob(pattern);
         List<String> hosts = now.servers().stream()
                 .filter(host -> glob.matches(Path.of(host)))
                 .filter(host -> !call.has("label") || labels(now, host).contains(call.string("label")))
@@ -121,6 +131,14 @@ record OrchListings(
                                 .put("hostname", host)
                                 .put("labels", labels(now, host))
                                 .put("status", status(now, host))));
+    }
+
+    private static PathMatcher glob(String pattern) {
+        try {
+            return FileSystems.getDefault().getPathMatcher("glob:" + pattern);
+        } catch (PatternSyntaxException e) {
+            throw new CommandException(Errno.EINVAL, "host_pattern is malformed: " + e.getDescription());
+        }
     }
 
     private CommandHandlerResult daemons(Inventory now, CommandInvocation call) {
@@ -147,21 +165,20 @@ record OrchListings(
                         : isHeld ? 0 : now.report(host).isPresent() ? -1 : -2;
                 String word = List.of("unknown", "error", "stopped", "running").get(status + 2);
                 table.row(daemon, host, word, record.version(), status == -1 ? CommandInvocation.shown(problem) : "");
-                all.add(Json.object()
+                Json json = Json.object()
                         .put("daemon_id", id)
                         .put("daemon_name", daemon)
-                        .put("daemon_type", type)
-                        .put("events", status == -1 && !problem.isEmpty() ? List.of(problem) : List.of())
-                        .put("hostname", host)
-                        .put("is_active", false)
-                        .put(
-                                "last_refresh",
-                                Optional.ofNullable(now.received().get(host))
-                                        .map(last -> last.time()
-                                                .truncatedTo(ChronoUnit.MICROS)
-                                                .toString())
-                                        .orElse(null))
-                        .put("ports", List.of())
+                        .put("daemon_type", type);
+                Optional<String> refreshed =
+                        Optional.ofNullable(now.received().get(host)).map(last -> TIME.format(last.time()));
+                if (status == -1 && !problem.isEmpty()) {
+                    json.put(
+                            "events",
+                            List.of("%s daemon:%s [ERROR] \"%s\"".formatted(refreshed.orElseThrow(), daemon, problem)));
+                }
+                json.put("hostname", host).put("is_active", false);
+                refreshed.ifPresent(time -> json.put("last_refresh", time));
+                all.add(json.put("ports", List.of())
                         .put("service_name", type)
                         .put("status", status)
                         .put("status_desc", word)
@@ -240,14 +257,18 @@ record OrchListings(
                 () -> Json.list(
                         removals,
                         one -> Json.object()
+                                .put("drain_done_at", null)
+                                .put("drain_started_at", null)
+                                .put("drain_stopped_at", null)
                                 .put(
                                         "draining",
                                         one.successor().isEmpty()
                                                 && now.safety().pgsOn(one.osd()) > 0)
                                 .put("force", false)
                                 .put("hostname", one.host())
-                                .put("original_weight", one.weight() / (double) 0x10000)
+                                .put("original_weight", Math.max(0, one.weight()) / (double) 0x10000)
                                 .put("osd_id", one.osd())
+                                .put("process_started_at", null)
                                 .put("replace", one.keepsId())
                                 .put("started", one.successor().isEmpty())
                                 .put("stopped", false)

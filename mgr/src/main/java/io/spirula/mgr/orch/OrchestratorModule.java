@@ -121,7 +121,7 @@ public final class OrchestratorModule implements ManagerModule {
             commands.delegate(
                     prefix,
                     (call, _, reply) -> Futures.whenDone(
-                            queue.submit(() -> carryOut(check.apply(inventory(), call), call.flag("dry_run"))),
+                            queue.submit(() -> carryOut(now -> check.apply(now, call), call.flag("dry_run"))),
                             (answer, error) -> reply.accept(
                                     error == null ? CommandHandlerResult.output(answer + "\n") : refusal(error))));
         });
@@ -135,8 +135,9 @@ public final class OrchestratorModule implements ManagerModule {
         return CommandHandlerResult.refused(Errno.EIO, "internal error, see the monitor's log");
     }
 
-    private CompletableFuture<String> carryOut(Order order, boolean isDryRun) {
+    private CompletableFuture<String> carryOut(Function<Inventory, Order> check, boolean isDryRun) {
         refuseIf(!cluster.isActive(), Errno.EAGAIN, LocalMonitorClient.NOT_READY.text());
+        Order order = check.apply(inventory());
         return forecast(order.drained()).thenCompose(movement -> {
             String answer = movement + order.answer();
             return isDryRun
@@ -187,10 +188,11 @@ public final class OrchestratorModule implements ManagerModule {
     }
 
     private void round() {
+        if (!cluster.isActive()) {
+            return;
+        }
         reports.areComplete(); // Notes since when this manager is active.
-        if (isInRound
-                || !cluster.isActive()
-                || !hasRecords() && reports.current().isEmpty()) {
+        if (isInRound || !hasRecords() && reports.current().isEmpty()) {
             return;
         }
         isInRound = true;

@@ -2,6 +2,7 @@ package io.spirula.mgr.orch;
 
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.deployment.HostMaintenance;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapFlag;
 import io.spirula.common.maps.fs.MdsInfo;
@@ -10,6 +11,8 @@ import io.spirula.common.maps.fs.MdsStopCheck;
 import io.spirula.common.types.Errno;
 import io.spirula.mgr.osd.OkToStopReport;
 import io.spirula.mgr.plan.ClusterState;
+import io.spirula.mgr.plan.HostReport;
+import io.spirula.mgr.plan.MonitorPlan;
 import io.spirula.mgr.plan.Upgrade;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,6 +24,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether daemons may stop. Maintenance, upgrades, restarts and platforms all ask here. A daemon that has been
@@ -43,28 +47,48 @@ record StopGate(Inventory inventory) {
         }
     }
 
-    /** Returns the daemons that records tell to stop or to restart, whether or not that has happened yet. */
+    /** Returns whether records tell a whole host to stop or to restart, and it is not back yet. */
+    boolean stops(String host) {
+        ClusterState state = inventory.state();
+        Upgrade.Turn turn = upgradeTurn();
+        return state.records().containsKey(HostMaintenance.RECORDS + host)
+                || !state.host(host).wantedAddress().isEmpty()
+                || turn != null && turn.host().equals(host);
+    }
+
+    /** Returns the turn of the upgrade, until its host runs the installed package. */
+    private Upgrade.@Nullable Turn upgradeTurn() {
+        Upgrade.Turn turn = inventory.state().upgrade().turn();
+        return turn == null
+                        || inventory
+                                .report(turn.host())
+                                .map(HostReport::release)
+                                .filter(release -> release.running().equals(release.installed()))
+                                .isPresent()
+                ? null
+                : turn;
+    }
+
+    /**
+     * Returns the daemons that records tell to stop or to restart, whether or not that has happened yet, and those that
+     * do not serve according to their servers. The maps may still show such a daemon's former process.
+     */
     SortedSet<String> ordered() {
         ClusterState state = inventory.state();
         SortedSet<String> daemons = new TreeSet<>();
-        state.maintenances().keySet().forEach(host -> daemons.addAll(inventory.daemonsOf(host)));
-        Upgrade.Turn turn = state.upgrade().turn();
-        if (turn != null
-                && inventory
-                        .report(turn.host())
-                        .filter(report -> report.release()
-                                .running()
-                                .equals(report.release().installed()))
-                        .isEmpty()) {
-            daemons.addAll(inventory.daemonsOf(turn.host()));
-        }
-        state.hosts().forEach((host, record) -> {
+        inventory.servers().stream().filter(this::stops).forEach(host -> daemons.addAll(inventory.daemonsOf(host)));
+        state.hosts().values().forEach(record -> {
             daemons.addAll(record.stopped());
             daemons.addAll(record.restarts().keySet());
-            if (!record.wantedAddress().isEmpty()) {
-                daemons.addAll(inventory.daemonsOf(host));
-            }
         });
+        inventory
+                .received()
+                .values()
+                .forEach(last -> last.report().daemons().forEach((daemon, problem) -> {
+                    if (!problem.isEmpty()) {
+                        daemons.add(daemon);
+                    }
+                }));
         return daemons;
     }
 
@@ -80,11 +104,18 @@ record StopGate(Inventory inventory) {
         List<String> stopping = Inventory.ids("mon", withOrdered(daemons));
         long left =
                 state.quorum().stream().filter(name -> !stopping.contains(name)).count();
-        return Inventory.ids("mon", daemons).isEmpty()
-                        || left > state.monitors().size() / 2
-                ? Optional.empty()
-                : lasting("only " + left + " of " + state.monitors().size()
-                        + " monitors would run, and lose their quorum");
+        int members = state.monitors().size();
+        boolean stopsMonitor = !Inventory.ids("mon", daemons).isEmpty();
+        if (stopsMonitor && left <= members / 2) {
+            return lasting("only " + left + " of " + members + " monitors would run, and lose their quorum");
+        }
+        // A monitor that joins may raise the majority, and then stop with its host.
+        return Optional.ofNullable(state.records().get(MonitorPlan.TURN))
+                .filter(name -> !state.monitors().containsKey(name) && left <= (members + 1) / 2)
+                .filter(name -> state.hostOfMonitor(name)
+                        .filter(host -> daemons.containsAll(inventory.daemonsOf(host)) || stopsMonitor && stops(host))
+                        .isPresent())
+                .map(name -> new Refusal("mon." + name + " is joining", true));
     }
 
     /** Refuses if clients of RADOS or CephFS would have to wait. */
@@ -131,12 +162,13 @@ record StopGate(Inventory inventory) {
         return Optional.of(new Refusal(reason, false));
     }
 
-    /** Returns why the cluster lacks some of its redundancy. OSDs that are out do not count: others have their data. */
+    /** Returns why the cluster lacks some of its redundancy. OSDs that are out or have no weight get no data. */
     Optional<String> unhealthy() {
         OsdMap map = inventory.map();
         List<String> problems = new ArrayList<>();
         long down = IntStream.range(0, map.maxOsd())
                 .filter(osd -> map.exists(osd) && !map.isUp(osd) && map.isIn(osd))
+                .filter(osd -> inventory.state().weightOf(osd) > 0)
                 .count();
         if (down > 0) {
             problems.add(down + " OSDs are down");

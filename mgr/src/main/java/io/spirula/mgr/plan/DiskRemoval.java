@@ -7,7 +7,7 @@ import io.spirula.common.types.Uuid;
  * marked out, its host would keep that weight, and data would move again at the end.
  *
  * @param uuid the uuid of the OSD, whose id a later one may get
- * @param weight its former CRUSH weight, in which 0x10000 is one TiB
+ * @param weight its former CRUSH weight, in which 0x10000 is one TiB, or {@link #NO_WEIGHT}
  * @param successor the uuid of an OSD that has to run before the drain begins; empty once it has begun
  * @param mayErase whether its store is deleted at the end. That of an OSD that was given up by force may have data that
  *     exists nowhere else
@@ -24,6 +24,9 @@ public record DiskRemoval(
         boolean keepsId,
         boolean zaps) {
     public static final String RECORDS = "removal/";
+
+    /** The weight of an OSD that has never started, and so gets its weight during the removal. */
+    public static final long NO_WEIGHT = -1;
 
     /** The records of the disks that have been named as successors. A later OSD may get the predecessor's id. */
     private static final String SUCCESSORS = "successor/";
