@@ -15,6 +15,10 @@ final class DeliveryChecker {
         this.sender = sender;
     }
 
+    SimHost sender() {
+        return sender;
+    }
+
     /** Returns the number of the next message. */
     int send() {
         return ++lastSent;

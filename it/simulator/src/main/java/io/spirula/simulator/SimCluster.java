@@ -3,6 +3,7 @@ package io.spirula.simulator;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
 import io.spirula.common.types.EntityAddr;
@@ -10,6 +11,7 @@ import io.spirula.common.types.EntityName;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosBuilder;
 import io.spirula.mgr.stats.PgMap;
+import io.spirula.mon.daemon.FollowedAddresses;
 import io.spirula.mon.quorum.MonState;
 import io.spirula.osd.pg.PlacementGroup;
 import io.spirula.testing.rados.ClusterBlueprint;
@@ -86,8 +88,20 @@ public final class SimCluster {
             monitors.add(new SimMonitor(rank, blueprint, network, blueprint::monMap));
         }
         for (int id = 0; id < osdCount; id++) {
-            osds.add(new SimOsd(id, "host" + id % hostCount, blueprint, network, operator, hasRealStores));
+            osds.add(new SimOsd(id, "host" + id % hostCount, blueprint, network, operator, hasRealStores, null));
         }
+    }
+
+    /** Starts a further OSD, for which the monitors have an id and a key already. */
+    public SimOsd addOsd(int id, String crushHost, SimOsd.Addition addition) {
+        osds.add(new SimOsd(id, crushHost, blueprint, network, operator, false, addition));
+        return osds.getLast();
+    }
+
+    /** Starts a further monitor with an empty store. It joins the members of a map by itself. */
+    public SimMonitor addMonitor(int rank, MonMap others, FollowedAddresses addresses) {
+        monitors.add(new SimMonitor(rank, blueprint, network, _ -> others, addresses));
+        return monitors.getLast();
     }
 
     /** Adds keys with the administrator's secret. They cannot manage keys, so the monitors throttle them. */

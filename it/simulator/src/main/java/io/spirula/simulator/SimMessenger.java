@@ -174,6 +174,7 @@ public final class SimMessenger implements Messenger {
         public void dispatch(Connection connection, Message message) {
             StampedMessage stamped = (StampedMessage) message;
             network.deliveries(stamped.connection()).delivered(stamped, host);
+            network.delivered(network.deliveries(stamped.connection()).sender(), host, stamped.payload());
             network.simulation().trace(stamped.checksum());
             try {
                 Message decoded = DaemonMessages.REGISTRY.decodeFrom(connection.peerType(), stamped.payload());

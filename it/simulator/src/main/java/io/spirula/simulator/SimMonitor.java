@@ -53,12 +53,23 @@ public final class SimMonitor {
     private String release = "";
     private boolean toleratesManagerFailures;
 
+    SimMonitor(int rank, ClusterBlueprint blueprint, SimNetwork network, Function<Instant, MonMap> firstMap) {
+        this(rank, blueprint, network, firstMap, null);
+    }
+
     /**
      * Creates the simulated monitor of a rank with its host and its disk.
      *
      * @param firstMap returns the monitor map with which the monitor's store is created
+     * @param followed null if the monitor has its address in that map
      */
-    SimMonitor(int rank, ClusterBlueprint blueprint, SimNetwork network, Function<Instant, MonMap> firstMap) {
+    SimMonitor(
+            int rank,
+            ClusterBlueprint blueprint,
+            SimNetwork network,
+            Function<Instant, MonMap> firstMap,
+            @Nullable FollowedAddresses followed) {
+        this.followed = followed;
         this.rank = rank;
         this.firstMap = firstMap;
         this.blueprint = blueprint;
@@ -164,7 +175,7 @@ public final class SimMonitor {
     }
 
     /** Sets the addresses that the monitor follows from its next start on. */
-    void follow(FollowedAddresses addresses) {
+    public void follow(FollowedAddresses addresses) {
         followed = addresses;
     }
 

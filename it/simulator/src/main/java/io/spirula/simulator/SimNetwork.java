@@ -2,6 +2,7 @@ package io.spirula.simulator;
 
 import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.message.Message;
+import io.spirula.common.message.Payload;
 import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.librados.ClientBootstrap;
@@ -28,6 +29,11 @@ public final class SimNetwork {
     public interface MessageInterceptor {
         /** Returns true to deliver the message, or false to drop it and break its connection. */
         boolean sent(SimHost from, Message message);
+    }
+
+    /** A callback that sees each message when it arrives. */
+    public interface DeliveryObserver {
+        void delivered(SimHost from, SimHost to, Payload payload);
     }
 
     /** A fault that hits a segment of a TCP connection. */
@@ -93,6 +99,7 @@ public final class SimNetwork {
     private int nextPort = 6800;
     private boolean toleratesForbiddenMessages;
     private final List<MessageInterceptor> observers = new ArrayList<>();
+    private final List<DeliveryObserver> deliveryObservers = new ArrayList<>();
 
     public SimNetwork(Simulation simulation) {
         this.simulation = simulation;
@@ -178,6 +185,15 @@ public final class SimNetwork {
     /** Registers an observer of all messages that are sent from now on. */
     public void observe(MessageInterceptor observer) {
         observers.add(observer);
+    }
+
+    /** Registers an observer of all messages that arrive from now on. */
+    public void observeDeliveries(DeliveryObserver observer) {
+        deliveryObservers.add(observer);
+    }
+
+    void delivered(SimHost from, SimHost to, Payload payload) {
+        deliveryObservers.forEach(observer -> observer.delivered(from, to, payload));
     }
 
     /** Passes a sent message to all observers. Returns false if one of them drops it. */

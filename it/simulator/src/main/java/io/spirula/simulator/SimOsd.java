@@ -3,12 +3,14 @@ package io.spirula.simulator;
 import static io.spirula.common.config.OsdConf.OSD_CLIENT_MESSAGE_CAP;
 
 import io.spirula.common.auth.AuthSettings;
+import io.spirula.common.auth.Keyring;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.monclient.MonClientSettings;
 import io.spirula.common.msgr.MessengerOptions;
+import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
@@ -32,7 +34,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +62,22 @@ public final class SimOsd {
 
     private static final long LEAVE_NANOS = 8_000_000_000L;
 
+    /**
+     * The facts of an OSD that has been added to a running cluster.
+     *
+     * @param address returns the IP address for the next start
+     * @param monitors returns the monitors' addresses for the next start
+     * @param mayFail returns whether the OSD has a reason to give up; otherwise its failure fails the run
+     */
+    public record Addition(
+            Uuid fsid,
+            Keyring keyring,
+            Supplier<String> address,
+            Supplier<List<EntityAddrs>> monitors,
+            BooleanSupplier mayFail) {}
+
     private final int id;
+    private final @Nullable Addition addition;
     private final String crushHost;
     private final ClusterBlueprint blueprint;
     private final SimNetwork network;
@@ -79,6 +99,7 @@ public final class SimOsd {
      *
      * @param crushHost the name of the OSD's host in the CRUSH map, which several OSDs may share
      * @param operator the simulated host of the administrator, who replaces the disk if the OSD refuses to use it
+     * @param addition null for an OSD of the blueprint
      */
     SimOsd(
             int id,
@@ -86,8 +107,10 @@ public final class SimOsd {
             ClusterBlueprint blueprint,
             SimNetwork network,
             SimHost operator,
-            boolean hasRealStore) {
+            boolean hasRealStore,
+            @Nullable Addition addition) {
         this.id = id;
+        this.addition = addition;
         this.crushHost = crushHost;
         this.operator = operator;
         this.blueprint = blueprint;
@@ -96,7 +119,7 @@ public final class SimOsd {
         host = new SimHost(simulation, "osd." + id);
         random = simulation.newRandom();
         disk = new SimDiskTiming(host, simulation.newRandom());
-        fsid = Uuid.random(random);
+        fsid = addition == null ? Uuid.random(random) : addition.fsid();
         contents.operationAge(disk::oldestOperationAge);
         makeStore();
         real = hasRealStore ? new ExtentStoreDisk(host, disk, contents, simulation.newRandom()) : null;
@@ -269,14 +292,23 @@ public final class SimOsd {
         }
     }
 
+    /** Stops the OSD as a signal does: it tells the monitors first. */
+    public void stop() {
+        leave(daemon::stop);
+    }
+
     private void leave(StoreException why) {
+        leave(end -> daemon.fail(why, end));
+    }
+
+    private void leave(Consumer<Runnable> shutdown) {
         long life = host.incarnation();
         Runnable end = () -> {
             if (host.incarnation() == life) {
                 crash();
             }
         };
-        host.execute(() -> daemon.fail(why, end));
+        host.execute(() -> shutdown.accept(end));
         host.simulation().after(LEAVE_NANOS, operator, end);
     }
 
@@ -286,9 +318,12 @@ public final class SimOsd {
     }
 
     private OsdDaemon run() {
+        String address = addition == null
+                ? "10." + id / 256 + ".1." + id % 256
+                : addition.address().get();
         Config config = blueprint
                 .config(NewOsd.name(id))
-                .with(Map.of("public_addr", "10." + id / 256 + ".1." + id % 256, "osd_crush_initial_weight", "1"))
+                .with(Map.of("public_addr", address, "osd_crush_initial_weight", "1"))
                 .with(real == null ? Map.of() : SMALL_PUSHES);
         MessengerOptions clients = MessengerOptions.osd();
         OsdDaemon started = new OsdDaemon(new OsdDaemon.OsdDependencies(
@@ -299,10 +334,13 @@ public final class SimOsd {
                 network.messengers(host)
                         .adjusted(options -> options.withLentData(buffers != null ? buffers : network.buffers())),
                 clients.withHeldMax(clients.heldBytesMax(), Math.toIntExact(config.get(OSD_CLIENT_MESSAGE_CAP))),
-                MonInfo.unnamed(blueprint.monitors()),
+                MonInfo.unnamed(
+                        addition == null
+                                ? blueprint.monitors()
+                                : addition.monitors().get()),
                 MonClientSettings.of(config),
                 AuthSettings.configured(EntityType.OSD, config),
-                blueprint.keyringOf(NewOsd.name(id)),
+                addition == null ? blueprint.keyringOf(NewOsd.name(id)) : addition.keyring(),
                 SimObjectClass.withInstalled(),
                 ObjectHookRegistry.installed(),
                 LocationHook.NONE,
@@ -312,6 +350,10 @@ public final class SimOsd {
     }
 
     private void failed(OsdException why) {
+        if (addition != null && addition.mayFail().getAsBoolean()) {
+            host.simulation().after(0, operator, this::crash);
+            return;
+        }
         if (why.storeIsOld()) {
             host.simulation().after(REPLACED_AFTER_NANOS, operator, () -> {
                 crash();

@@ -25,6 +25,9 @@ final class PoolWorkload implements RandomOpClient.OperationTracker {
     /** The number of answered operations, and the time that the slowest of them took. */
     record LatencyStats(int operations, long longestNanos) {}
 
+    /** The start of the names of the objects that never change. */
+    static final String CONSTANT_NAMES = "filling";
+
     private static final int CLIENTS = 8;
     private static final int CHANGED_OBJECTS = 200;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -61,7 +64,7 @@ final class PoolWorkload implements RandomOpClient.OperationTracker {
     }
 
     private static Bytes name(int filled) {
-        return Bytes.of("filling" + filled);
+        return Bytes.of(CONSTANT_NAMES + filled);
     }
 
     private static Bytes contents(int filled) {

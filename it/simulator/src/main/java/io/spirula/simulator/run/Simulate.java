@@ -23,8 +23,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * {@code buckets}, the {@linkplain BucketStorageRun storage layers of gateways}, with {@code directories},
  * {@linkplain LargeDirectoriesRun large directories}, with {@code images} and {@code subvolumes}, the manager's work on
  * {@linkplain ImageTaskRun rbd images} and {@linkplain SubvolumeRun subvolumes}, with {@code replication}, the
- * {@linkplain BucketReplicationRun replication of a bucket}, and with {@code large}, a {@linkplain LargeClusterRun
- * cluster of several racks}.
+ * {@linkplain BucketReplicationRun replication of a bucket}, with {@code hosts}, the {@linkplain HostJobsRun jobs for
+ * hosts}, and with {@code large}, a {@linkplain LargeClusterRun cluster of several racks}.
  */
 public final class Simulate {
     private Simulate() {}
@@ -36,6 +36,7 @@ public final class Simulate {
                     case "buckets" -> BucketStorageRun.run(words.subList(1, words.size()));
                     case "directories" -> LargeDirectoriesRun.run(words.subList(1, words.size()));
                     case "fs" -> FileSystemRun.run(words.subList(1, words.size()));
+                    case "hosts" -> HostJobsRun.run(words.subList(1, words.size()));
                     case "images" -> ImageTaskRun.run(words.subList(1, words.size()));
                     case "subvolumes" -> SubvolumeRun.run(words.subList(1, words.size()));
                     case "large" -> LargeClusterRun.run(words.subList(1, words.size()));
