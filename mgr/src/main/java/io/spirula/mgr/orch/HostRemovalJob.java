@@ -142,7 +142,7 @@ record HostRemovalJob(Inventory inventory) {
     }
 
     private List<ClusterCommand> removeKeys(Stream<EntityName> names) {
-        return names.filter(inventory.cluster().keys()::containsKey)
+        return names.filter(name -> inventory.cluster().keys().containsKey(name))
                 .map(name -> ClusterCommand.of("auth rm", "entity", name.toString()))
                 .toList();
     }

@@ -228,7 +228,7 @@ record HostWishes(Inventory inventory) {
         return Order.of(
                 "Ok",
                 hosts.stream()
-                        .filter(inventory.state().hosts()::containsKey)
+                        .filter(host -> inventory.state().hosts().containsKey(host))
                         .map(host -> inventory
                                 .state()
                                 .host(host)

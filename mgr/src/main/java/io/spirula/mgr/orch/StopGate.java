@@ -147,8 +147,9 @@ record StopGate(Inventory inventory) {
 
     /** Refuses if no S3 gateway would be left. */
     Optional<Refusal> ofGateways(Collection<String> daemons) {
+        Collection<String> all = withOrdered(daemons);
         return inventory.runningGateways().anyMatch(daemons::contains)
-                        && inventory.runningGateways().allMatch(withOrdered(daemons)::contains)
+                        && inventory.runningGateways().allMatch(all::contains)
                 ? lasting("no other host runs an S3 gateway")
                 : Optional.empty();
     }

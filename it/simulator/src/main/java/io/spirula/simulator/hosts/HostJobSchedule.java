@@ -62,10 +62,15 @@ public final class HostJobSchedule {
         site.faults.crashAtOneStepIn(pick(List.of(0, 60, 25, 10)));
         for (int round = 0; round < rounds; round++) {
             SimServer target = anyServer();
-            act(pick(operators), target);
+            Kind kind = pick(kinds);
+            site.faults.mayStall(target);
+            act(pick(operators), target, kind);
             if (random.nextBoolean()) {
                 site.simulation.runFor(Duration.ofNanos(random.nextLong(100_000L << random.nextInt(14))));
-                act(pick(operators), random.nextBoolean() ? target : anyServer());
+                act(
+                        pick(operators),
+                        random.nextInt(3) == 0 ? target : anyServer(),
+                        random.nextBoolean() ? kind : pick(kinds));
             }
             site.simulation.runFor(Duration.ofMillis(random.nextInt(30_000 >> random.nextInt(3))));
         }
@@ -86,7 +91,7 @@ public final class HostJobSchedule {
         return pick(present());
     }
 
-    private void act(HostOperator operator, SimServer server) {
+    private void act(HostOperator operator, SimServer server, Kind kind) {
         List<Runnable> undoings = undoings(operator, true);
         if (!undoings.isEmpty() && random.nextInt(3) == 0) {
             pick(undoings).run();
@@ -98,7 +103,7 @@ public final class HostJobSchedule {
         Optional<SimDisk> disk = disks.isEmpty() ? Optional.empty() : Optional.of(pick(disks));
         String daemon =
                 disk.filter(_ -> random.nextInt(3) > 0).map(SimDisk::name).orElse(server.monitor.name());
-        switch (pick(kinds)) {
+        switch (kind) {
             case ADD_HOST -> {
                 if (site.servers.size() < HOSTS_MAX && site.release.flaw() == SimRelease.Flaw.NONE) {
                     SimServer added = site.addServer();

@@ -11,6 +11,7 @@ import java.util.random.RandomGenerator;
  */
 final class ServerFaults {
     private static final int DOWNTIME_MILLIS_MAX = 40_000;
+    private static final int STALL_MILLIS_MAX = 15_000;
 
     private final SimSite site;
     private final RandomGenerator random;
@@ -37,6 +38,14 @@ final class ServerFaults {
                     Duration.ofNanos(random.nextLong(1_000_000L << random.nextInt(12))), () -> crash(server));
         }
         beforeManagerWorks();
+    }
+
+    /** May make a server slow to follow its orders. Its daemons go on, so this excuses nothing. */
+    void mayStall(SimServer server) {
+        if (server.process.isUp() && random.nextInt(4) == 0) {
+            site.note("stall", server.name);
+            server.process.stall(Duration.ofMillis(random.nextInt(STALL_MILLIS_MAX)));
+        }
     }
 
     /** May crash the leading monitor after some of its next writes, alone or with its server. */

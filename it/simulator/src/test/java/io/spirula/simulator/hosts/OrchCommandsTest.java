@@ -9,6 +9,7 @@ import io.spirula.it.support.Tier;
 import io.spirula.librados.CommandResult;
 import io.spirula.mgr.plan.ClusterCommand;
 import io.spirula.mgr.plan.ClusterState;
+import io.spirula.mgr.plan.HostRecord;
 import io.spirula.mgr.plan.HostReport;
 import io.spirula.simulator.Simulation;
 import java.time.Duration;
@@ -198,6 +199,32 @@ class OrchCommandsTest {
         site.await("all hosts have it", () -> site.servers.stream().allMatch(server -> server.running.number() == 3));
         pass(60);
         assertJson(ask("orch upgrade status"), idle);
+    }
+
+    @Test
+    void aFurtherPackageRepairsTheHostsThatHaveRebootedIntoABadRelease() {
+        grow(3);
+        accept("orch upgrade pause");
+        for (SimServer server : site.servers) {
+            server.installed = new SimRelease(2, SimRelease.Flaw.OSDS);
+            server.kill();
+            server.start();
+            pass(15);
+        }
+        site.servers.forEach(server -> server.installed = new SimRelease(3, SimRelease.Flaw.NONE));
+        accept("orch upgrade resume");
+
+        site.await("all OSDs run", () -> site.disks().allMatch(SimDisk::serves));
+    }
+
+    @Test
+    void aHostIsRemovedAlthoughAnEarlierRemovalKeepsTheIdOfItsOsd() {
+        grow(4);
+        accept("orch osd rm", "osd_id", List.of("3"), "replace", true);
+        accept("orch host rm", "hostname", "d", "force", true);
+
+        site.await("d is gone", () -> site.state().host("d").state() == HostRecord.State.GONE);
+        assertThat(site.state().map().exists(3)).isFalse();
     }
 
     @Test

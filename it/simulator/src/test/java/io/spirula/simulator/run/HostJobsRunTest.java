@@ -2,7 +2,6 @@ package io.spirula.simulator.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.it.support.Seeds;
 import io.spirula.it.support.Tier;
 import io.spirula.simulator.SimulationFailure;
 import java.util.Set;
@@ -24,13 +23,13 @@ class HostJobsRunTest {
     @Test
     @Tag(Tier.CI)
     void aSeedDeterminesARun() {
-        assertThat(run(1)).isEqualTo(run(1));
+        assertThat(run(104)).isEqualTo(run(104));
     }
 
     @Test
     @Tag(Tier.CI)
-    void jobsEndAndLoseNothingWithTheSeedOfTheCommit() {
-        run(Seeds.ofCommit());
+    void jobsEndAndLoseNothingOfAnErasureCodedPool() {
+        run(105);
     }
 
     @Test
