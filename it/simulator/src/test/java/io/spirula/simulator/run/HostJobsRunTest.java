@@ -36,7 +36,7 @@ class HostJobsRunTest {
     @Tag(Tier.Nightly.SEEDS)
     void furtherSeedsPassAndReachEveryJob() {
         Set<String> reached = new TreeSet<>();
-        LongStream.rangeClosed(2, 31)
+        LongStream.rangeClosed(101, 130)
                 .forEach(seed -> reached.addAll(run(seed).counts().keySet()));
 
         assertThat(reached)
