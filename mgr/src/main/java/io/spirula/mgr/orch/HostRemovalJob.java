@@ -40,7 +40,9 @@ record HostRemovalJob(Inventory inventory) {
         List<ClusterCommand> changes = new ArrayList<>(disks.changes());
         changes.add(record.store(host));
         // The data of a lost host has to be rebuilt in any case, and can wait for a new one.
-        boolean isLost = osds.stream().noneMatch(inventory.map()::isUp) && !state.isInMaintenance(host);
+        boolean isLost = osds.stream().noneMatch(inventory.map()::isUp)
+                && inventory.report(host).isEmpty()
+                && !state.isInMaintenance(host);
         return new Order(
                 changes,
                 "Scheduled to remove the daemons of " + host + ". To cancel that, run 'ceph orch host label rm " + host

@@ -56,14 +56,15 @@ record StopGate(Inventory inventory) {
                 || turn != null && turn.host().equals(host);
     }
 
-    /** Returns the turn of the upgrade, until its host runs the installed package. */
+    /** Returns the turn of the upgrade, until its host runs that package or has installed another. */
     private Upgrade.@Nullable Turn upgradeTurn() {
         Upgrade.Turn turn = inventory.state().upgrade().turn();
         return turn == null
                         || inventory
                                 .report(turn.host())
                                 .map(HostReport::release)
-                                .filter(release -> release.running().equals(release.installed()))
+                                .filter(release -> release.running().equals(release.installed())
+                                        || !release.installed().equals(turn.release()))
                                 .isPresent()
                 ? null
                 : turn;
