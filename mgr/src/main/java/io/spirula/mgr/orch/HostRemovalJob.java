@@ -31,6 +31,7 @@ record HostRemovalJob(Inventory inventory) {
                 refused + "no server runs its daemons. Run 'spirula adopt' first, or stop them yourself");
         HostRecord record = state.host(host).with(next -> {
             next.state = next.state == HostRecord.State.LEAVING ? next.state : goal;
+            HostWishes.failOrders(next, host + " is being drained");
             next.hasHome |= state.monitors().containsKey(host); // The monitor of a lost host goes, whoever has run it.
         });
         requireSuccessors(host, record, running, refused);
@@ -39,7 +40,9 @@ record HostRemovalJob(Inventory inventory) {
         List<ClusterCommand> changes = new ArrayList<>(disks.changes());
         changes.add(record.store(host));
         // The data of a lost host has to be rebuilt in any case, and can wait for a new one.
-        boolean isLost = osds.stream().noneMatch(inventory.map()::isUp) && !state.isInMaintenance(host);
+        boolean isLost = osds.stream().noneMatch(inventory.map()::isUp)
+                && inventory.report(host).isEmpty()
+                && !state.isInMaintenance(host);
         return new Order(
                 changes,
                 "Scheduled to remove the daemons of " + host + ". To cancel that, run 'ceph orch host label rm " + host
@@ -80,17 +83,12 @@ record HostRemovalJob(Inventory inventory) {
     }
 
     Order cancel(String host) {
-        List<ClusterCommand> changes = new ArrayList<>(new DiskRemovalJob(inventory).cancel(inventory.osdsOf(host)));
-        changes.add(serve(host));
-        return Order.of(host + " serves again", changes);
-    }
-
-    private ClusterCommand serve(String host) {
-        return inventory
-                .state()
-                .host(host)
-                .with(next -> next.state = HostRecord.State.SERVING)
-                .store(host);
+        DiskRemovalJob disks = new DiskRemovalJob(inventory);
+        return Order.of(
+                host + " serves again",
+                Stream.concat(disks.endDrain(host).stream(), disks.cancel(inventory.osdsOf(host)).stream())
+                        .distinct()
+                        .toList());
     }
 
     List<ClusterCommand> next() {
@@ -111,8 +109,11 @@ record HostRemovalJob(Inventory inventory) {
     private List<ClusterCommand> advance(String host, HostRecord record) {
         ClusterState state = inventory.state();
         List<Integer> osds = inventory.osdsOf(host);
-        if (osds.stream().anyMatch(osd -> state.removal(osd).isEmpty())) { // Its removal was cancelled, or it is new.
-            return List.of(serve(host));
+        // Such an OSD is new, or an earlier removal has kept its id.
+        List<Integer> left =
+                osds.stream().filter(osd -> state.removal(osd).isEmpty()).toList();
+        if (!left.isEmpty()) {
+            return new DiskRemovalJob(inventory).drain(left.getFirst());
         }
         if (record.state() != HostRecord.State.LEAVING
                 || !osds.isEmpty()
@@ -143,7 +144,7 @@ record HostRemovalJob(Inventory inventory) {
     }
 
     private List<ClusterCommand> removeKeys(Stream<EntityName> names) {
-        return names.filter(inventory.cluster().keys()::containsKey)
+        return names.filter(name -> inventory.cluster().keys().containsKey(name))
                 .map(name -> ClusterCommand.of("auth rm", "entity", name.toString()))
                 .toList();
     }
