@@ -179,6 +179,12 @@ record DiskRemovalJob(Inventory inventory) {
         }
         state().removal(osd).ifPresent(removal -> changes.addAll(withdraw(removal)));
         changes.add(ClusterCommand.putRecord(RESIZE + osd, true));
+        state().hosts().forEach((host, record) -> {
+            if (record.stopped().contains("osd." + osd)) { // The new disk gets this name.
+                changes.add(
+                        record.with(next -> next.stopped.remove("osd." + osd)).store(host));
+            }
+        });
         return Order.of(Integer.toString(osd), changes);
     }
 

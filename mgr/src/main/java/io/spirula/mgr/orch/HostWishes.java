@@ -65,10 +65,11 @@ record HostWishes(Inventory inventory) {
                 next.wantedAddress = "";
             }
             next.restarts.entrySet().removeIf(report.restarts().entrySet()::contains);
-            // A later OSD may get the id of one that is given up.
+            // A later OSD may get the id of one that is given up, and a disk may move to another host.
             next.stopped.removeIf(daemon -> Inventory.osdsAmong(List.of(daemon)).stream()
-                    .anyMatch(osd ->
-                            !inventory.map().exists(osd) || inventory.state().isDestroyed(osd)));
+                    .anyMatch(osd -> !inventory.map().exists(osd)
+                            || inventory.state().isDestroyed(osd)
+                            || !inventory.hostOf(osd).equals(host)));
             next.stopped.removeIf(daemon -> Inventory.ids("mon", List.of(daemon)).stream()
                     .anyMatch(name -> !inventory.state().monitors().containsKey(name)));
             next.orders.replaceAll(order -> order.outcome() == null

@@ -14,7 +14,10 @@ public final class RecordJson {
         return Jackson.mapper().valueToTree(value).toString();
     }
 
-    /** Returns nothing for any other text, which an operator can store. Skips the fields of newer releases. */
+    /**
+     * Returns nothing for any other text, which an operator can store. Skips the fields of newer releases. A missing
+     * field is an error, so a release that adds one must give it a default here.
+     */
     public static <T extends Record> Optional<T> decode(Class<T> type, @Nullable String text) {
         try {
             return text == null
