@@ -22,7 +22,7 @@ class InstallScriptTest {
         mkdir -p bin root/usr/lib root/usr/libexec/spirula; PATH=$PWD/bin:$PATH
         stand_in() { printf '#!/bin/sh\\n%s\\n' "$2" > "$1"; chmod +x "$1"; }
         for program in useradd setpriv pgrep getent udevadm install sync; do stand_in bin/$program true; done
-        stand_in root/usr/libexec/spirula/shared-files.sh true
+        for script in shared-files keep-release; do stand_in root/usr/libexec/spirula/$script.sh true; done
         stand_in bin/id 'echo 0'
         stand_in bin/systemctl "echo \\$* >> $PWD/calls; [ \\$1 != is-enabled ]"
         unpack_and_install() {
@@ -38,6 +38,7 @@ class InstallScriptTest {
     @BeforeEach
     void install() throws Exception {
         copy("install.sh", "tarball/install.sh");
+        copy("debian/DEBIAN/preinst", "tarball/share/system/DEBIAN/preinst");
         copy("debian/DEBIAN/prerm", "tarball/share/system/DEBIAN/prerm");
         copy("debian/DEBIAN/postinst", "tarball/share/system/DEBIAN/postinst");
         assertThat(run("unpack_and_install 0.9.1 0.1.0")).endsWith("0.9.1\n");
