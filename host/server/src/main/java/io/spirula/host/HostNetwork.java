@@ -10,6 +10,7 @@ import io.spirula.common.types.IpNetwork;
 import io.spirula.host.disk.Membership;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -125,6 +126,18 @@ public final class HostNetwork {
         } catch (IOException | UncheckedIOException e) {
             return false; // The network may be down for a moment. The next round asks again.
         }
+    }
+
+    /** Returns the address from which the kernel connects to the other machines. Sends no packet. */
+    static Optional<String> source(Membership machine) {
+        return peer(machine, MonHostParser.parse(machine.monHost())).flatMap(peer -> {
+            try (DatagramSocket socket = new DatagramSocket()) {
+                socket.connect(peer.toSocketAddress());
+                return Optional.of(canonical(socket.getLocalAddress()));
+            } catch (SocketException e) {
+                return Optional.empty(); // The network may be down for a moment.
+            }
+        });
     }
 
     /** Returns one of the monitors that is on another machine. */

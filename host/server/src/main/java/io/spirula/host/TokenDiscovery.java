@@ -20,6 +20,9 @@ final class TokenDiscovery implements Discovery {
     private final ServerOptions options;
     private volatile Map<String, String> announced = Map.of();
 
+    /** The address from which the daemons connect. After a move, that is the old one for as long as it exists. */
+    private Optional<String> source = Optional.empty();
+
     TokenDiscovery(ServerOptions options) {
         this.options = options;
     }
@@ -47,10 +50,19 @@ final class TokenDiscovery implements Discovery {
         String wanted = news.getOrDefault(machine.host(), machine.address());
         boolean isNew = !announced.entrySet().containsAll(news.entrySet());
         announced = news;
-        return isNew && news.size() > (news.containsKey(machine.host()) ? 1 : 0)
+        return hasLostSource(machine)
+                || isNew && news.size() > (news.containsKey(machine.host()) ? 1 : 0)
                 || options.address() == null
                         && (!wanted.equals(machine.address()) && HostNetwork.isOwn(wanted)
                                 || HostNetwork.hasMoved(machine));
+    }
+
+    /** Connections from an address that is gone would hang for many minutes. */
+    private boolean hasLostSource(Membership machine) {
+        Optional<String> last = source;
+        source = HostNetwork.source(machine).or(() -> last);
+        return !source.equals(last)
+                && last.filter(address -> !HostNetwork.isOwn(address)).isPresent();
     }
 
     @Override
