@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 record OsdActivation(RunningHost host, DeviceAccess devices, ClusterAdmin admin) {
     private static final String ENCRYPTED = "luks-";
 
-    /** A line of the helper's answer to {@code find}. */
+    /** A place that the helper has found. */
     private record Found(String kind, Uuid uuid, String path) {
         DeviceAccess.Role role() {
             return DeviceAccess.Role.valueOf(kind.replace(ENCRYPTED, "").toUpperCase(Locale.ROOT));

@@ -155,7 +155,10 @@ record HostJobs(Deployment deployment) {
                 }
                 return host.report().daemons().keySet().stream()
                         .filter(daemon -> daemon.matches("(mon|osd)\\..*")
-                                && host.report().daemons().get(daemon).matches("|it is starting"))
+                                && host.report()
+                                        .daemons()
+                                        .getOrDefault(daemon, "")
+                                        .matches("|it is starting"))
                         .filter(daemon -> !host.running().contains(daemon)
                                 && !host.record().stopped().contains(daemon))
                         .map(daemon -> daemon + " has not returned")

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +28,7 @@ class VersionRulesTest {
     private static final int FORMAT = Integer.parseInt(RocksExtentStoreFactory.FORMAT);
 
     /** Gives each of three hosts a package, as "VERSION DOWNGRADES-TO". The last one stands for the remaining hosts. */
-    private static Optional<Version> admit(String hosts, String version, String from, String earlierLimit) {
+    private static Optional<Version> admit(String hosts, String version, String from, @Nullable String earlierLimit) {
         String[] packages = hosts.split(",");
         Map<String, HostReport.Release> running = new TreeMap<>();
         for (int host = 0; host < 3; host++) {

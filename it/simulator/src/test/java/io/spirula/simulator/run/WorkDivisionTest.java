@@ -63,9 +63,6 @@ class WorkDivisionTest extends GatewayStoreScenario {
     private static final String NOTIFICATION = """
             <NotificationConfiguration><TopicConfiguration><Id>n</Id><Topic>arn:aws:sns:default::events</Topic>
             </TopicConfiguration></NotificationConfiguration>""";
-    private static final String REPLICATION = """
-            <ReplicationConfiguration><Role>offsite</Role><Rule><Status>Enabled</Status><Prefix/>
-            <Destination><Bucket>arn:aws:s3:::%s</Bucket></Destination></Rule></ReplicationConfiguration>""";
 
     private final Random random = new Random(1);
 
@@ -209,7 +206,10 @@ class WorkDivisionTest extends GatewayStoreScenario {
         get(ReplicationTarget.replace(admin.layer.settings(), server.name(), null, server));
         for (String name : buckets) {
             get(target.send("PUT", "/" + name)).expect(200, "a bucket's creation");
-            change(name, old -> ReplicationConfiguration.store(old, REPLICATION.formatted(name), admin.host.now()));
+            String rules = """
+            <ReplicationConfiguration><Role>offsite</Role><Rule><Status>Enabled</Status><Prefix/>
+            <Destination><Bucket>arn:aws:s3:::%s</Bucket></Destination></Rule></ReplicationConfiguration>""".formatted(name);
+            change(name, old -> ReplicationConfiguration.store(old, rules, admin.host.now()));
         }
     }
 

@@ -40,8 +40,8 @@ final class CheckedLoad implements AutoCloseable {
     private final String environment;
     private final String endpoint;
     private final AtomicInteger stored = new AtomicInteger();
-    private final CompletableFuture<Void> s3;
     private final long startNanos = System.nanoTime();
+    private CompletableFuture<Void> s3 = new CompletableFuture<>();
     private volatile boolean isStopped;
 
     /** @param environment the shell commands after which the first host's programs find the cluster */
@@ -49,6 +49,9 @@ final class CheckedLoad implements AutoCloseable {
         this.lab = lab;
         this.environment = environment;
         this.endpoint = endpoint;
+    }
+
+    void start() {
         run("ceph osd pool create data 8 --autoscale-mode off && ceph osd pool application enable data test");
         run("radosgw-admin user create --uid load --display-name Load --access-key load --secret-key " + SECRET);
         Await.that("the bucket exists", () -> request("", "-X", "PUT").out(), "200"::equals);

@@ -22,18 +22,17 @@ class DeploymentTest {
     private static final String UPGRADE = "spirula upgrade /root/next.deb --wait 120";
 
     private final HostLab lab;
-    private CheckedLoad load;
+    private final CheckedLoad load;
 
     DeploymentTest() throws IOException {
         Prerequisites.installed("iptables", "iptables");
         lab = HostLab.require();
+        load = new CheckedLoad(lab, "", "http://10.99.0.1:7480");
     }
 
     @AfterEach
     void destroy() throws IOException {
-        if (load != null) {
-            load.close();
-        }
+        load.close();
         lab.close();
     }
 
@@ -53,7 +52,7 @@ class DeploymentTest {
             spirula add-osd h2 %s
             spirula add-osd h3 /srv/osd
             spirula add-gateway h1""".formatted(disk)).ok();
-        load = new CheckedLoad(lab, "", "http://10.99.0.1:7480");
+        load.start();
 
         load.event("a floating address", this::floatingAddress);
         load.event("a firewalled OSD", this::firewalledOsd);

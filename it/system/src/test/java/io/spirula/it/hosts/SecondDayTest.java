@@ -21,15 +21,13 @@ class SecondDayTest {
     private static final String CONF = "export CEPH_CONF=/mnt/a/ceph.conf\n";
 
     private final HostLab lab = HostLab.require();
-    private CheckedLoad load;
+    private final CheckedLoad load = new CheckedLoad(lab, CONF, "http://10.99.0.1:7480");
 
     SecondDayTest() throws IOException {}
 
     @AfterEach
     void destroy() throws IOException {
-        if (load != null) {
-            load.close();
-        }
+        load.close();
         lab.close();
     }
 
@@ -40,7 +38,7 @@ class SecondDayTest {
         List.of(1, 2, 3, 4).parallelStream()
                 .forEach(host -> install(host, host == 2 ? new String[] {disk, foreign} : new String[0]));
         startServer(1, "", "");
-        load = new CheckedLoad(lab, CONF, "http://10.99.0.1:7480");
+        load.start();
 
         load.event("three more hosts", this::grow);
         load.event("a working disk is replaced by a device", () -> workingDisk(disk, foreign));
