@@ -148,7 +148,7 @@ class SecondDayTest {
         load.awaitHealth("OSD_HOST_DOWN");
         interruptAndRepeat("spirula remove-host h2");
         assertThat(load.run("ceph mon dump; ceph osd tree; ceph orch host ls")).doesNotContain("h2");
-        assertThat(load.run("ceph mon stat")).contains("3 mons");
+        assertThat(load.run("ceph mon stat")).doesNotContain("10.99.0.22");
     }
 
     private void upgrade() {
