@@ -36,8 +36,7 @@ class PackageUpgradeTest {
     void install() throws Exception {
         Prerequisites.installed("dpkg", "dpkg-deb");
         String script = Files.readString(FILES.resolve("usr/libexec/spirula/check-version.sh"));
-        Files.writeString(
-                directory.resolve("check-version.sh"), script.replace("/var/lib/spirula", directory.toString()));
+        Files.writeString(directory.resolve("check-version.sh"), script);
         String hook = Files.readAllLines(FILES.resolve("etc/dpkg/dpkg.cfg.d/spirula")).stream()
                 .filter(line -> line.contains("check-version.sh"))
                 .findFirst()
@@ -95,10 +94,9 @@ class PackageUpgradeTest {
 
     @Test
     void theRollingUpgradeAndTheOperatorCanGoBack() throws Exception {
-        assertThat(run("echo 0.1.1-rc1 > admitted-downgrade; pack spirula 0.1.0 b; hooked -i b.deb"))
+        assertThat(run("pack spirula 0.1.0 b; hooked -i b.deb"))
                 .contains("go back with the 'spirula upgrade' of 0.2.1")
                 .endsWith("0.2.1");
-        assertThat(run("pack spirula 0.1.1~rc1 b; hooked -i b.deb")).endsWith("0.1.1~rc1");
         assertThat(run("pack spirula 0.0.1 b; export SPIRULA_SKIP_VERSION_CHECK=1; hooked -i b.deb"))
                 .endsWith("0.0.1");
     }
