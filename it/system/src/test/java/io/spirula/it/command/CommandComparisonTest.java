@@ -47,6 +47,18 @@ class CommandComparisonTest {
 
     /** The commands that upstream Ceph does not have. */
     private static final List<String> OURS = List.of(
+            "orch host rm <hostname> <force> <offline> <dry_run>",
+            "orch host drain <hostname> <force> <dry_run>",
+            "orch host set-addr <hostname> <addr> <force> <dry_run>",
+            "orch host maintenance enter <hostname> <force> <dry_run>",
+            "orch host maintenance exit <hostname> <offline> <dry_run>",
+            "orch osd rm <osd_id> <replace> <force> <zap> <no_destroy> <dry_run>",
+            "orch daemon <action> <name> <force>",
+            "orch describe",
+            "orch host run <hostname> <what> <frontends> <dry_run>",
+            "orch device add <hostname> <paths> <db> <replaces> <raw> <dmcrypt> <activate> <check_only>",
+            "orch osd replace <id> <uuid> <dry_run>",
+            "orch upgrade resume <force> <wait>",
             "pg explain <pgid>",
             "osd ok-to-replace <ids>",
             "mon backup",
