@@ -30,7 +30,7 @@ record DeviceAccess(Helper helper) {
     private static final Pattern VOLUME =
             Pattern.compile("(?:/var/lib/ceph-dmcrypt/|/dev/mapper/spirula-)((?:osd|block|db)-([0-9a-f-]{36})).*");
 
-    /** What a device or directory holds. */
+    /** The purpose of a device or directory. */
     enum Role {
         /** An OSD's directory. */
         OSD,

@@ -71,7 +71,7 @@ public final class OrchestratorModule implements ManagerModule {
     private final ChangeQueue queue;
     private final SingleTaskTimer timer;
 
-    /** What the last round has found out about the jobs. */
+    /** The condition that each removal awaited in the last round, by OSD id. */
     private final SortedMap<Integer, String> removals = new TreeMap<>();
 
     private final SortedMap<Integer, String> refusedDrains = new TreeMap<>();

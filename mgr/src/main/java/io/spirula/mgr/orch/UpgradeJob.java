@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Lets the hosts that have installed another package restart, one at a time. The next one waits until all daemons and
- * all data are back.
+ * Restarts the hosts that have installed another package, one at a time. The next one waits until all daemons and all
+ * data are back.
  */
 record UpgradeJob(Inventory inventory) {
     /** The time after which OSDs that have not started count as failed. */

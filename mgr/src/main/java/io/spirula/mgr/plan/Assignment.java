@@ -2,7 +2,7 @@ package io.spirula.mgr.plan;
 
 import io.spirula.common.types.Uuid;
 
-/** What one server has to run, by the records of its cluster. */
+/** The daemons that one server must run, derived from the cluster's records. */
 public record Assignment(ClusterState state, String host) {
     public HostRecord record() {
         return state.host(host);

@@ -30,7 +30,7 @@ public record DiskOrder(
     private static final int PATHS_MAX = 256;
     private static final Pattern PATH = Pattern.compile("/[\\w/.@+:-]{1,1024}");
 
-    /** What the disks have. */
+    /** The kind of an order: create new OSDs, or activate existing ones. */
     public enum Kind {
         /** The disks are empty, and get new OSDs. */
         ADD,

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the cluster knows and wants of a host. Only the manager writes it, and the host's server follows it.
+ * A host's last known and desired state. Only the manager writes the record, and the host's server follows it.
  *
  * @param address the address at which its server has last reported
  * @param version the version that its server has last run

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /**
- * What a server sees. It sends this to the manager every few seconds, as a daemon of the service map.
+ * A server's status. The server sends the report to the manager every few seconds, as a daemon of the service map.
  *
  * @param addresses the addresses to which the server could move; empty if its options or its DNS name fix one
  * @param daemons the daemons that it runs, each with the reason why it does not serve, or an empty string
@@ -51,7 +51,7 @@ public record HostReport(
     }
 
     /**
-     * What a server can do.
+     * The capabilities of a server.
      *
      * @param hasHelper whether it can prepare devices, and run a gateway in a process of its own
      * @param hasGateway whether its own process can have the gateway

@@ -72,7 +72,7 @@ record DiskJobs(Deployment deployment) {
                                 : Map.of("hostname", host, "activate", true, "paths", paths)));
     }
 
-    /** Has a host's server carry out an order, prints what it has done, and returns the OSDs on the disks. */
+    /** Sends an order to a host's server, prints the outcome, and returns the OSDs on the disks. */
     private List<Integer> order(String host, Map<String, Object> arguments) {
         Map<String, Object> all = new TreeMap<>(arguments);
         all.put("check_only", deployment.isDryRun());

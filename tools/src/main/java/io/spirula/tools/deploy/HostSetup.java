@@ -88,7 +88,7 @@ record HostSetup(Deployment deployment, String wrappingKey) {
         return EntityAddr.msgr2(new InetSocketAddress(address, 0), 0).host();
     }
 
-    /** What a host says about itself before its server starts. */
+    /** A host's name, version and kind of daemons, read before its server starts. */
     private record Probe(String name, String version, boolean hasSeparateDaemons) {}
 
     private static String withoutSsh(String address) {

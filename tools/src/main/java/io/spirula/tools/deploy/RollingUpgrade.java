@@ -107,7 +107,7 @@ record RollingUpgrade(Deployment deployment, Duration patience, boolean interrup
         return host.report();
     }
 
-    /** Lets the manager go on, and returns when all servers run their packages. */
+    /** Resumes the manager's upgrade, and returns when all servers run their packages. */
     void follow() {
         deployment.order("orch upgrade resume", "force", interruptsClients, "wait", Math.max(1, patience.toSeconds()));
         Set<String> restarted = new HashSet<>();

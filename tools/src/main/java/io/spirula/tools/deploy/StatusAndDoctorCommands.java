@@ -80,7 +80,7 @@ record StatusAndDoctorCommands(Deployment deployment, PrintStream out) {
                         : host.record().state() == HostRecord.State.SERVING ? "" : " (draining)");
     }
 
-    /** Has a server examine its host, or with {@code *} all of them, and returns these hosts. */
+    /** Requests a new scan of one host, or with {@code *} of all hosts, and returns the scanned hosts. */
     private List<Overview.Host> scan(String name) {
         deployment.completeOverview();
         deployment.order("orch host rescan", "hostname", name);

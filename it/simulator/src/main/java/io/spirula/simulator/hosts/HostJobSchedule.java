@@ -15,8 +15,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * Lets two operators give random orders, often at the same time and for the same host, while servers and managers
- * crash. Afterwards one operator does what the guides ask for after faults, and all jobs must end.
+ * Simulates two operators who give random orders, often at the same time and for the same host, while servers and
+ * managers crash. Afterwards one operator does what the guides ask for after faults, and all jobs must end.
  */
 public final class HostJobSchedule {
     private static final int HOSTS_MAX = 8;

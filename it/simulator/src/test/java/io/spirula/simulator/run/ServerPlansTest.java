@@ -201,7 +201,7 @@ class ServerPlansTest {
             return Objects.requireNonNull(cluster.osdMap().pool(cluster.osdMap().poolId(name)));
         }
 
-        /** Lets managers that often crash between two commands follow the plans, until nothing is left to do. */
+        /** Runs the plans to their end, on managers that often crash between two commands. */
         void settle() {
             RandomGenerator random = simulation.newRandom();
             for (int round = 0, quiet = 0; quiet < 3; round++) {
