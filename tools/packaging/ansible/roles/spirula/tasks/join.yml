@@ -9,8 +9,10 @@
 
 - name: Start the server of {{ spirula_member.name }}
   ansible.builtin.command:
+    stdin: "{{ spirula_token.stdout }}" # Other users of the host can read arguments.
     argv: >-
-      {{ ['spirula', 'add-host', spirula_member.address, '--join', spirula_token.stdout] + spirula_interruption
+      {{ ['sh', '-c', 'read -r SPIRULA_JOIN_TOKEN; export SPIRULA_JOIN_TOKEN; exec "$@"', 'sh']
+         + ['spirula', 'add-host', spirula_member.address] + spirula_interruption
          + (['--monitor'] if spirula_member.wants_monitor else [])
          + (['--wrapping-key', spirula_host.wrapping_key] if spirula_host.wrapping_key else []) }}
   delegate_to: "{{ spirula_member.host }}"

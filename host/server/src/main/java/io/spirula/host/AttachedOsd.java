@@ -1,5 +1,6 @@
 package io.spirula.host;
 
+import io.spirula.common.store.DirectoryTreeDeleter;
 import io.spirula.host.daemon.Supervisor;
 import io.spirula.host.disk.Devices;
 import io.spirula.host.disk.DiskSet;
@@ -73,7 +74,9 @@ final class AttachedOsd {
             }
             return "";
         }
-        if (assignment.isRetired(disk.uuid()) || !assignment.mayRun("osd." + disk.osd())) {
+        if (assignment.isRetired(disk.uuid())
+                || !assignment.mayRun("osd." + disk.osd())
+                || osd().anyMatch(Supervisor::isStopped)) {
             stop();
             return "";
         }
@@ -114,6 +117,10 @@ final class AttachedOsd {
     private void erase(ClusterLink.Snapshot cluster) throws IOException {
         if (directory.erase(disk.osd(), disk.uuid())) {
             link.erased.add(disk.uuid().toString());
+        } else { // Its data disk is dead, and the database would take the space of other OSDs.
+            for (Path database : devices.databasesOf(disk.uuid(), cluster.admin())) {
+                DirectoryTreeDeleter.delete(database);
+            }
         }
         devices.release(
                 directory,

@@ -21,9 +21,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** An encrypted session with the monitors. Its methods wait for the answer, and throw {@link RadosException}. */
-record ClusterAdmin(Rados rados) implements ClusterCommandClient, AutoCloseable {
+final class ClusterAdmin implements ClusterCommandClient, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterAdmin.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private volatile Rados rados;
+
+    ClusterAdmin(Rados rados) {
+        this.rados = rados;
+    }
+
+    Rados rados() {
+        return rados;
+    }
+
+    /** Continues through a client with another key. Commands of the former one that are under way fail. */
+    void switchTo(Rados next) {
+        Rados former = rados;
+        rados = next;
+        former.close();
+    }
 
     static RadosBuilder client(EntityName name, String key, String monHost) {
         return secure(Rados.builder().isolated().name(name.toString()).key(key).monHost(monHost));

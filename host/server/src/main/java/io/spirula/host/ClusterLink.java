@@ -65,6 +65,12 @@ final class ClusterLink {
         membership = membership.withDisk(disk.toString());
     }
 
+    /** Replaces this server's key. Each disk's agent stores it at the next state. */
+    synchronized void setKey(String sealed) {
+        membership =
+                membership.withKey(new Membership.Key(sealed, membership.key().number() + 1));
+    }
+
     /** Returns the addresses that a disk has had from {@code spirula set-address} since the quorum was lost. */
     Map<String, String> announced() {
         return announced;

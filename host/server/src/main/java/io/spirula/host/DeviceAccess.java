@@ -3,19 +3,24 @@ package io.spirula.host;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.store.MountCheck;
 import io.spirula.common.types.Uuid;
 import io.spirula.host.disk.DiskDirectory;
 import io.spirula.host.disk.OsdDirectory;
 import io.spirula.mgr.plan.ClusterCommand;
+import io.spirula.mgr.plan.ClusterState;
 import io.spirula.mon.osd.OsdSecretStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -27,6 +32,8 @@ import java.util.stream.Stream;
  */
 record DeviceAccess(Helper helper) {
     private static final int KEY_BYTES = 32;
+    private static final String ENCRYPTED = "luks-";
+    private static final String USED = "used";
     private static final Pattern VOLUME =
             Pattern.compile("(?:/var/lib/ceph-dmcrypt/|/dev/mapper/spirula-)((?:osd|block|db)-([0-9a-f-]{36})).*");
 
@@ -53,28 +60,69 @@ record DeviceAccess(Helper helper) {
      */
     record Place(Uuid uuid, Path path) {}
 
+    /** A place that the helper has found. */
+    record Found(String kind, Uuid uuid, String path) {
+        Role role() {
+            return Role.valueOf(kind.replace(ENCRYPTED, "").toUpperCase(Locale.ROOT));
+        }
+
+        boolean isEncrypted() {
+            return kind.startsWith(ENCRYPTED);
+        }
+    }
+
     static boolean isDevice(String path) {
         return Path.of(path).normalize().startsWith("/dev");
     }
 
-    /** Throws a {@link ConfigException} unless a place is empty, or was prepared for the same role. Changes nothing. */
+    /**
+     * Throws a {@link ConfigException} unless a place is empty, or this cluster's in the same role. Changes nothing.
+     */
     void check(String path, Role role, boolean isEncrypted, ClusterAdmin admin) throws IOException {
-        if (isDevice(path)) {
-            List<String> found = helper.ask("check", path, (isEncrypted ? "luks-" : "") + role);
-            if (isEncrypted
-                    && found.contains("used")
-                    && storedKey(admin, Uuid.parse(found.getFirst())).isEmpty()) {
-                throw new ConfigException(path + " is encrypted with a key that the monitors do not have. If it is of a"
-                        + " removed OSD, and nobody needs it: wipefs --all " + path);
-            }
-        } else if (isEncrypted || role == Role.BLOCK) {
-            throw new ConfigException(
-                    (isEncrypted ? "--dmcrypt" : "--raw") + " needs a disk, and " + path + " is none");
-        } else if (helper.exists() && !Files.isWritable(Path.of(path))) {
-            helper.ask("check", path, "directory-" + role);
-        } else if (role == Role.OSD) {
-            requireEmpty(Path.of(path));
+        List<String> found = isDevice(path)
+                ? helper.ask("check", path, (isEncrypted ? ENCRYPTED : "") + role)
+                : checkDirectory(Path.of(path), role, isEncrypted);
+        if (!found.contains(USED)) {
+            return;
         }
+        List<Uuid> uuids = found.stream()
+                .filter(line -> !line.equals(USED))
+                .map(Uuid::parse)
+                .toList();
+        if (isEncrypted && storedKey(admin, uuids.getFirst()).isEmpty()) {
+            throw new ConfigException(path + " is encrypted with a key that the monitors do not have. If it is of a"
+                    + " removed OSD, and nobody needs it: wipefs --all " + path);
+        }
+        ClusterState state = admin.state();
+        if (!isEncrypted && uuids.stream().allMatch(uuid -> state.osdOf(uuid).isEmpty())) {
+            throw foreign(path);
+        }
+    }
+
+    static ConfigException foreign(String path) {
+        return new ConfigException(path + " has the data of a removed OSD, or of another cluster. If nobody needs it, "
+                + (isDevice(path) ? "unmount the disk and run 'wipefs --all " + path + "'" : "empty the directory"));
+    }
+
+    /** Returns the same lines as the helper's {@code check}. */
+    private List<String> checkDirectory(Path directory, Role role, boolean isEncrypted) throws IOException {
+        if (isEncrypted || role == Role.BLOCK) {
+            throw new ConfigException(
+                    (isEncrypted ? "--dmcrypt" : "--raw") + " needs a disk, and " + directory + " is none");
+        }
+        MountCheck.ofProcess().missingFromFstab(directory).ifPresent(doubt -> {
+            throw new ConfigException(doubt);
+        });
+        if (helper.exists() && !Files.isWritable(directory)) {
+            return helper.ask("check", directory.toString(), "directory-" + role);
+        }
+        if (role != Role.OSD) {
+            return List.of();
+        }
+        requireEmpty(directory);
+        return new OsdDirectory(directory).isComplete()
+                ? List.of(Files.readString(directory.resolve(OsdDirectory.UUID)).strip(), USED)
+                : List.of();
     }
 
     private static void requireEmpty(Path directory) throws IOException {
@@ -98,7 +146,7 @@ record DeviceAccess(Helper helper) {
             List<String> prepared = helper.ask("prepare", path, role.toString());
             return new Place(Uuid.parse(prepared.getFirst()), Path.of(prepared.getLast()));
         }
-        Uuid uuid = helper.ask("check", path, "luks-" + role).stream()
+        Uuid uuid = helper.ask("check", path, ENCRYPTED + role).stream()
                 .findFirst()
                 .map(Uuid::parse)
                 .orElseGet(() -> Uuid.random(new SecureRandom()));
@@ -129,6 +177,27 @@ record DeviceAccess(Helper helper) {
         return Uuid.parse(Files.readString(file).strip());
     }
 
+    /** Returns the prepared places among some paths, or on the whole host. Databases are found anywhere. */
+    List<Found> search(List<String> paths) {
+        return helper.ask(Stream.concat(Stream.of("find"), paths.stream()).toArray(String[]::new)).stream()
+                .map(line -> line.split(" ", 3))
+                .filter(words -> words.length == 3 && words[1].matches("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}"))
+                .map(words -> new Found(words[0], Uuid.parse(words[1]), words[2]))
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the directories that an OSD has on the host's disks for databases. */
+    List<Path> databasesOf(Uuid osd, ClusterAdmin admin) throws IOException {
+        List<Path> directories = new ArrayList<>();
+        for (Found place : helper.exists() ? search(List.of()) : List.<Found>of()) {
+            if (place.kind.equals("db") && place.uuid.equals(osd)) {
+                directories.add(open(place.path, Role.DB, false, admin).path().resolve(osd.toString()));
+            }
+        }
+        return directories;
+    }
+
     static Optional<String> storedKey(ClusterAdmin admin, Uuid uuid) {
         String name = OsdSecretStore.dmcrypt(uuid);
         return Optional.ofNullable(admin.ask(ClusterCommand.of("config-key dump", "key", name))
@@ -145,15 +214,22 @@ record DeviceAccess(Helper helper) {
         return key;
     }
 
-    /** Unlocks the volumes of an OSD that are locked. The links to the others are inside the first. */
+    /**
+     * Unlocks the volumes of an OSD, also those whose disks have been away. The links to the others are in the first.
+     */
     void unlockAllOf(OsdDirectory directory, ClusterAdmin admin) throws IOException {
+        Set<String> unlocked = new HashSet<>();
         for (int pass = 0; pass < 2; pass++) {
             for (Path target : directory.targets()) {
                 Matcher volume = VOLUME.matcher(target.toString());
-                if (volume.matches() && !Files.isWritable(target)) {
-                    String key = storedKey(admin, Uuid.parse(volume.group(2)))
-                            .orElseThrow(() -> new ConfigException("the monitors lack the key of its disk"));
-                    helper.ask("unlock", volume.group(1), key);
+                if (volume.matches() && unlocked.add(volume.group(1))) {
+                    // After the loss of the monitors, an operator may have unlocked it with a key from a backup.
+                    Optional<String> key = storedKey(admin, Uuid.parse(volume.group(2)));
+                    if (key.isPresent()) {
+                        helper.ask("unlock", volume.group(1), key.get());
+                    } else if (!Files.isWritable(target)) {
+                        throw new ConfigException("the monitors lack the key of its disk");
+                    }
                 }
             }
         }

@@ -42,6 +42,9 @@ sealed interface Discovery extends AutoCloseable permits TokenDiscovery, PeerDis
     /** Returns where other servers' monitors may be now, as entries of {@code mon_host}. Never blocks. */
     List<String> monitors(Membership machine);
 
+    /** Returns a token with which a server that has lost its key can get another. It may block for seconds. */
+    Optional<JoinToken> token(Membership machine);
+
     /**
      * Returns the servers that are known by name. Such a name stands for one server whatever its disks and its address
      * are, so an empty directory takes the place of a missing disk.

@@ -65,7 +65,7 @@ final class DiskAgent {
     /** The uuid of the disk whose daemons run, or null if the directory has none. */
     private @Nullable Uuid attached;
 
-    private @Nullable Membership membershipOnDisk;
+    private volatile @Nullable Membership membershipOnDisk;
     private volatile @Nullable Supervisor osd;
     private volatile @Nullable Supervisor monitor;
     private volatile EntityAddr monitorAddress = EntityAddr.NONE;
@@ -275,7 +275,7 @@ final class DiskAgent {
         if (assignment.isRetired(label.uuid())) {
             stopDaemons(false);
             unused = "is osd." + label.osd() + ", which is being removed";
-        } else if (!assignment.mayRun("osd." + label.osd())) {
+        } else if (!assignment.mayRun("osd." + label.osd()) || osd().anyMatch(Supervisor::isStopped)) {
             stopDaemons(false);
         } else if (isDrained(label, cluster.state())) {
             forgetErasure(label, cluster); // Its removal was cancelled, so it may get the only copy of something.
@@ -346,6 +346,10 @@ final class DiskAgent {
             throws IOException, InterruptedException {
         ClusterState state = cluster.state();
         String name = label.monitor();
+        if (monitor().anyMatch(Supervisor::isStopped)
+                && Supervisor.stop(monitor().toList(), STOP_TIMEOUT)) {
+            monitor = null;
+        }
         if (monitor == null && disk.hasMonitor()) {
             startMonitor(label);
         }
@@ -355,8 +359,8 @@ final class DiskAgent {
         boolean isBroken = running == null
                 || running.isWaiting()
                         && running.failures() >= MONITOR_FAILURES
-                        && !label.isHome() // Its store may be the work of an operator, or another program may have it
-                        // open.
+                        && !label.isHome() // An operator may be working on its store.
+                        && !assignment.isBeingUpgraded()
                         && (daemons.secrets().wrapping().isNone()
                                 || !(running.lastFailure() instanceof ConfigException));
         if (isMember
@@ -438,6 +442,11 @@ final class DiskAgent {
         } catch (IOException e) {
             LOG.warn("cannot delete the administrator's keyring: {}", e.toString());
         }
+    }
+
+    boolean hasStored(Membership.Key key) {
+        Membership stored = membershipOnDisk;
+        return stored != null && stored.key().equals(key);
     }
 
     Stream<Supervisor> osd() {

@@ -127,7 +127,7 @@ final class DiskOrders {
                     admin.state().runningDisks().stream().map(KnownDisk::uuid).collect(Collectors.toSet());
             KnownDisk disk = getsLabel.test(path)
                     ? addLabeled(new DiskDirectory(Path.of(path).normalize()), order, lines)
-                    : creation.create(path);
+                    : creation.create(path, lines);
             osds.add(disk.osd());
             lines.add(
                     before.contains(disk.uuid())

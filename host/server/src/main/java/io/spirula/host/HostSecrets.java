@@ -75,7 +75,8 @@ public final class HostSecrets {
     /** Throws a {@link ConfigException} if a disk needs another key, or Vault fails. Changes no file. */
     void requireKey(DiskSet disks) throws InterruptedException {
         SealingKey.generate(text.wrapping(), text.random());
-        disks.labels().forEach((disk, label) -> text.open(label.membership().key(), disk.toString()));
+        disks.labels()
+                .forEach((disk, label) -> text.open(label.membership().key().secret(), disk.toString()));
         disks.onEach(disks.labels().keySet(), disk -> {
             disk.requireMonitorKey(text.wrapping());
             return true;

@@ -42,7 +42,9 @@ final class HostServices {
         boolean runsGateway = wantsGateway(assignment)
                 && assignment.offersServices()
                 && assignment.mayRun("rgw." + assignment.host());
-        if ((!runsGateway || !wanted.equals(frontends))
+        if ((!runsGateway
+                        || !wanted.equals(frontends)
+                        || Stream.ofNullable(gateway).anyMatch(Supervisor::isStopped))
                 && Supervisor.stop(Stream.ofNullable(gateway).toList(), STOP_TIMEOUT)) {
             gateway = null;
             listening = null;
@@ -56,10 +58,12 @@ final class HostServices {
                 (record.wantsMds() || !daemons.hasHome() && assignment.state().hasFileSystem())
                         && assignment.offersServices()
                         && assignment.mayRun(daemons.mdsName().toString());
+        if ((!runsMds || Stream.ofNullable(mds).anyMatch(Supervisor::isStopped))
+                && Supervisor.stop(Stream.ofNullable(mds).toList(), STOP_TIMEOUT)) {
+            mds = null;
+        }
         if (runsMds && mds == null) {
             mds = daemons.startMds(admin);
-        } else if (!runsMds && Supervisor.stop(Stream.ofNullable(mds).toList(), STOP_TIMEOUT)) {
-            mds = null;
         }
     }
 

@@ -3,16 +3,16 @@ package io.spirula.host;
 import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.config.ConfigException;
+import io.spirula.common.deployment.JoinKeyNames;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.types.Uuid;
-import io.spirula.host.disk.Membership;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
 import io.spirula.mgr.plan.ClusterState;
-import io.spirula.mon.auth.JoinKeyNames;
+import io.spirula.mgr.plan.HostReport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,8 +21,8 @@ import java.util.Base64;
 import java.util.Map;
 
 /**
- * The right to join a cluster for a while. It has a cephx key that may only read the maps and the servers' key, and
- * that the monitors remove when it expires. Cephx proves to each side that the other knows the key.
+ * The right to join a cluster for a while. It has a cephx key that may only read the maps and the shared key, and that
+ * the monitors remove when it expires. Cephx proves to each side that the other knows the key.
  */
 public record JoinToken(Uuid fsid, Instant expiry, CryptoKey key, String monHost) {
     private static final String PREFIX = "spirula1-";
@@ -51,12 +51,12 @@ public record JoinToken(Uuid fsid, Instant expiry, CryptoKey key, String monHost
 
     static JoinToken issue(ClusterAdmin admin, Duration validity) {
         ClusterState state = admin.state();
-        admin.key(Membership.CLIENT, EntityAuth.ADMIN_CAPS); // A cluster of servers with homes may have none yet.
         Instant expiry = Instant.now().plus(validity).plusMillis(999).truncatedTo(ChronoUnit.SECONDS);
         // A client reads the maps when it connects.
         String caps = "allow service mon r, allow service osd r, allow command \"auth get-key\" with entity=\""
-                + Membership.CLIENT + "\"";
+                + HostReport.SHARED_KEY + "\"";
         String key = admin.key(JoinKeyNames.until(expiry), Map.of("mon", caps));
+        admin.key(HostReport.SHARED_KEY, EntityAuth.ADMIN_CAPS); // The manager removes it while there is no token.
         return new JoinToken(state.map().fsid(), expiry, CryptoKey.parse(key), state.monHost());
     }
 
@@ -93,24 +93,24 @@ public record JoinToken(Uuid fsid, Instant expiry, CryptoKey key, String monHost
     }
 
     /**
-     * Returns the servers' key.
+     * Returns the shared key.
      *
      * @throws RadosException if the monitors do not answer, or refuse the token
      */
-    String redeem() {
+    private String redeem() {
         try (var guest = new ClusterAdmin(ClusterAdmin.client(JoinKeyNames.until(expiry), key.toBase64(), monHost)
                 .connect())) {
-            return guest.key(Membership.CLIENT);
+            return guest.key(HostReport.SHARED_KEY);
         }
     }
 
     /**
-     * Connects with the servers' key, which has all rights.
+     * Connects with the shared key, which has all rights.
      *
      * @throws RadosException if the monitors do not answer, or refuse the token
      */
     public Rados connect() {
-        return ClusterAdmin.client(Membership.CLIENT, redeem(), monHost).connect();
+        return ClusterAdmin.client(HostReport.SHARED_KEY, redeem(), monHost).connect();
     }
 
     /** Leaves out the key. */

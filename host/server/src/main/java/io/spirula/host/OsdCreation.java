@@ -14,6 +14,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,7 @@ record OsdCreation(RunningHost host, DeviceAccess devices, ClusterAdmin admin, D
     }
 
     /** Creates an OSD on a disk, unless that has one, and gives it to this server. */
-    KnownDisk create(String path) throws IOException, InterruptedException {
+    KnownDisk create(String path, List<String> lines) throws IOException, InterruptedException {
         Path databases = order.database().isEmpty()
                 ? null
                 : devices.open(order.database(), DeviceAccess.Role.DB, order.isEncrypted(), admin)
@@ -57,7 +58,7 @@ record OsdCreation(RunningHost host, DeviceAccess devices, ClusterAdmin admin, D
         } else if (existing.isEmpty()) {
             host.requireRoomForDisk();
         }
-        NewOsd osd = NewOsd.register(admin, data.uuid().toString(), takePlace(state, data.uuid(), existing));
+        NewOsd osd = NewOsd.register(admin, data.uuid().toString(), takePlace(state, data.uuid(), existing, lines));
         OsdDirectory directory = OsdDirectory.of(host.osdRoot(), osd.id());
         Files.createDirectories(store);
         directory.linkTo(store);
@@ -86,9 +87,7 @@ record OsdCreation(RunningHost host, DeviceAccess devices, ClusterAdmin admin, D
     private void requireOwn(String path, OptionalInt existing, ClusterState state, Path store, @Nullable Path own)
             throws IOException {
         if (existing.isEmpty()) {
-            throw new ConfigException(
-                    path + " has the data of a removed OSD, or of another cluster. If nobody needs it,"
-                            + " empty the directory, or unmount the disk and run 'wipefs --all " + path + "'");
+            throw DeviceAccess.foreign(path);
         }
         int osd = existing.getAsInt();
         if (state.disk(osd)
@@ -114,7 +113,7 @@ record OsdCreation(RunningHost host, DeviceAccess devices, ClusterAdmin admin, D
     }
 
     /** Returns the id that the new OSD asks for. The old disk is given up only now, when the new one is ready. */
-    private int takePlace(ClusterState state, Uuid uuid, OptionalInt existing)
+    private int takePlace(ClusterState state, Uuid uuid, OptionalInt existing, List<String> lines)
             throws IOException, InterruptedException {
         if (order.replaces() < 0 || existing.isPresent()) {
             return existing.orElse(NewOsd.ANY_ID);
@@ -124,6 +123,9 @@ record OsdCreation(RunningHost host, DeviceAccess devices, ClusterAdmin admin, D
         if (old.isPresent()) {
             devices.release(
                     new OsdDirectory(Path.of(old.get().path())), old.get().uuid(), false);
+            devices.databasesOf(old.get().uuid(), admin)
+                    .forEach(database ->
+                            lines.add("delete the old disk's database " + database + " when all PGs are active+clean"));
         }
         return id;
     }

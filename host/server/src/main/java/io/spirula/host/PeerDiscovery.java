@@ -48,6 +48,19 @@ final class PeerDiscovery implements Discovery {
     }
 
     @Override
+    public Optional<JoinToken> token(Membership machine) {
+        if (!(peers.view().formation() instanceof PeerView.Formation.Join(var members))) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(JoinToken.decode(peers.protocol().token(members.get(joinAttempts++ % members.size()))))
+                    .filter(token -> token.fsid().equals(machine.fsid()));
+        } catch (IOException e) {
+            return Optional.empty(); // The next attempt asks another peer.
+        }
+    }
+
+    @Override
     public Optional<PeerView> peers() {
         return Optional.of(peers.view());
     }

@@ -1,9 +1,11 @@
 package io.spirula.host;
 
 import io.spirula.common.admin.DaemonLogControl;
+import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.daemon.DaemonOwner;
 import io.spirula.common.env.Futures;
+import io.spirula.common.kms.SealedText;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.host.daemon.HostMemory;
 import io.spirula.host.daemon.Supervisor;
@@ -11,10 +13,12 @@ import io.spirula.host.disk.DiskDirectory;
 import io.spirula.host.disk.DiskSet;
 import io.spirula.host.disk.Membership;
 import io.spirula.host.disk.OsdDirectory;
+import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
 import io.spirula.mgr.plan.ClusterCommand;
 import io.spirula.mgr.plan.ClusterFollower;
 import io.spirula.mgr.plan.ClusterState;
+import io.spirula.mgr.plan.HostReport;
 import io.spirula.mgr.plan.KnownDisk;
 import io.spirula.mgr.plan.NodePlan;
 import java.nio.file.Path;
@@ -49,7 +53,7 @@ final class RunningHost {
     final List<AttachedOsd> attached = new CopyOnWriteArrayList<>();
     private final DaemonOwner process;
     private final DiskSet disks;
-    private final String key;
+    private final SealedText secrets;
     private final Discovery discovery;
     private volatile CompletableFuture<Boolean> news = new CompletableFuture<>();
 
@@ -59,6 +63,12 @@ final class RunningHost {
     private @Nullable ClusterAdmin admin;
     private @Nullable ClusterFollower follower;
     private String absence = "";
+
+    /** The number of the key with which the session has logged in. */
+    private int sessionKey;
+
+    /** Whether the last refresh has failed. Only a new login tells a refused key from a missing quorum. */
+    private boolean hasFailed;
 
     /**
      * Starts the daemons of prepared disks.
@@ -77,7 +87,7 @@ final class RunningHost {
         hasMoved = !isFirstRun;
         this.process = process;
         this.disks = disks;
-        key = options.secrets().text().open(membership.key(), "the disks' labels");
+        secrets = options.secrets().text();
         link = new ClusterLink(membership);
         daemons = new HostDaemons(
                 options, disks.isHome(), () -> memory(0), link::membership, discovery, this::presentMonitors, log);
@@ -206,23 +216,38 @@ final class RunningHost {
      */
     Optional<ClusterLink.Snapshot> refresh() throws InterruptedException {
         try {
-            ClusterAdmin session = admin != null ? admin : connect().orElse(null);
+            ClusterAdmin session = admin == null || needsLogin() ? connect().orElse(null) : admin;
             if (session == null) {
                 return Optional.empty();
             }
-            admin = session;
             if (follower == null) {
-                markFormerOsdsDown(session);
+                if (osds().findAny().isEmpty()) {
+                    markFormerOsdsDown(session);
+                }
                 follower = new ClusterFollower(session.rados().async(), this::wake);
             }
             Optional<ClusterLink.Snapshot> snapshot = await(follower.refresh())
                     .flatMap(state -> state)
                     .map(state -> new ClusterLink.Snapshot(session, state));
+            // Until all hosts have this release, each may go back to one that knows only the shared key.
+            if (link.membership().key().isShared()
+                    && snapshot.filter(cluster -> cluster.state().haveAllServersReported())
+                            .isPresent()) {
+                takeOwnKey(session);
+            }
             link.publish(snapshot.orElse(null));
             snapshot.ifPresent(cluster -> attach(cluster.state()));
             return snapshot;
+        } catch (RadosException.PermissionDenied e) {
+            link.publish(null);
+            hasFailed = true;
+            absence = "the monitors refuse the key " + link.membership().client()
+                    + ": unless this host has been removed, restart its server with a new join token";
+            LOG.warn("{}", absence);
+            return Optional.empty();
         } catch (RadosException e) {
             link.publish(null);
+            hasFailed = true;
             Membership machine = link.membership();
             absence = "waiting for more than half of the monitors ("
                     + discovery
@@ -254,10 +279,46 @@ final class RunningHost {
                 ? Stream.of(link.membership().monHost().split(","))
                 : Stream.empty();
         String monHost = Stream.concat(present.stream(), known).distinct().collect(Collectors.joining(","));
-        return await(ClusterAdmin.client(
-                                ServerStartup.clientOf(disks, link.membership().host()), key, monHost)
-                        .connectAsync())
-                .map(ClusterAdmin::new);
+        Optional<Rados> client;
+        try {
+            client = logIn(monHost);
+        } catch (RadosException.PermissionDenied e) {
+            JoinToken token = discovery.token(link.membership()).orElseThrow(() -> e);
+            try (var guest = new ClusterAdmin(token.withMonHost(monHost).connect())) {
+                takeOwnKey(guest);
+            }
+            client = logIn(monHost);
+        }
+        client.ifPresent(rados -> {
+            int number = link.membership().key().number();
+            if (admin == null) {
+                admin = new ClusterAdmin(rados);
+            } else if (number == sessionKey) {
+                rados.close();
+            } else {
+                admin.switchTo(rados);
+                follower = null;
+            }
+            sessionKey = number;
+            hasFailed = false;
+        });
+        return client.map(_ -> admin);
+    }
+
+    private Optional<Rados> logIn(String monHost) throws InterruptedException {
+        Membership machine = link.membership();
+        String key = secrets.open(machine.key().secret(), "the disks' labels");
+        return await(ClusterAdmin.client(machine.client(), key, monHost).connectAsync());
+    }
+
+    /** The manager removes the shared key when no session has it, so a disk must have the new key first. */
+    private boolean needsLogin() {
+        Membership.Key key = link.membership().key();
+        return hasFailed || sessionKey != key.number() && agents.stream().anyMatch(agent -> agent.hasStored(key));
+    }
+
+    private void takeOwnKey(ClusterAdmin session) {
+        link.setKey(secrets.seal(session.key(HostReport.keyOf(link.membership().host()), EntityAuth.ADMIN_CAPS)));
     }
 
     private <T> Optional<T> await(CompletableFuture<T> call) throws InterruptedException {

@@ -188,7 +188,7 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
         file().requireMonitors(monitors.stream().map(MonInfo::addrs).toList());
         file().requireCluster(cluster.fsid());
         MonMap map = MonMap.of(cluster.fsid(), 0, now, monitors);
-        EntityName client = clientOf(disks, host);
+        EntityName client = HostReport.keyOf(host);
         Keyring keys = cluster.keyring().withNewKey(client, EntityAuth.ADMIN_CAPS, RANDOM, now);
         String key = Objects.requireNonNull(keys.key(client)).toBase64();
         var membership = new Membership(
@@ -197,7 +197,7 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
                 addresses.own(),
                 addresses.ofMonitors(),
                 port,
-                secrets().seal(key),
+                new Membership.Key(secrets().seal(key), 1),
                 monHost(map),
                 List.of(host),
                 disks.isHome() ? "" : layout.toString(),
@@ -239,11 +239,6 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
         return label;
     }
 
-    /** Returns the name of the key with which a server manages its cluster. */
-    static EntityName clientOf(DiskSet disks, String host) {
-        return disks.isHome() ? HostReport.keyOf(host) : Membership.CLIENT;
-    }
-
     static String hostName() {
         return HostName.brief().replaceAll("[^A-Za-z0-9_-]", "_").replaceFirst("^(default)?$", "host");
     }
@@ -277,11 +272,10 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
             HostNetwork.requireFree(InetAddress.ofLiteral(addresses.own()), options.portOfNewMonitors(), "--mon-port");
         }
         file().requireCluster(token.fsid());
-        String key = token.redeem();
+        String key;
         ClusterState state;
         String host;
-        try (var admin = new ClusterAdmin(
-                ClusterAdmin.client(Membership.CLIENT, key, token.monHost()).connect())) {
+        try (var admin = new ClusterAdmin(token.connect())) {
             state = admin.state();
             if (!state.map().fsid().equals(token.fsid())) { // The next start with this token would be refused.
                 throw new ConfigException("the join token is damaged, because it names another cluster than its"
@@ -303,9 +297,7 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
             if (state.host(host).state() == HostRecord.State.GONE) {
                 admin.run(ClusterCommand.removeRecord(HostRecord.RECORDS + host));
             }
-            if (disks.isHome()) {
-                key = admin.key(clientOf(disks, host), EntityAuth.ADMIN_CAPS);
-            }
+            key = admin.key(HostReport.keyOf(host), EntityAuth.ADMIN_CAPS);
         }
         var membership = new Membership(
                 state.map().fsid(),
@@ -313,7 +305,7 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
                 addresses.own(),
                 addresses.ofMonitors(),
                 options.portOfNewMonitors(),
-                secrets().seal(key),
+                new Membership.Key(secrets().seal(key), 1),
                 state.monHost(),
                 state.monitorHosts(),
                 peers != null && peers.isFirst()
@@ -426,7 +418,9 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
     }
 
     private Membership resealed(Membership machine) throws InterruptedException {
-        Membership now = machine.withKey(secrets().reseal(machine.key(), "the disks' labels"));
+        Membership.Key key = machine.key();
+        Membership now =
+                machine.withKey(new Membership.Key(secrets().reseal(key.secret(), "the disks' labels"), key.number()));
         relabel(disks, now);
         return now;
     }

@@ -7,6 +7,7 @@ import io.spirula.host.disk.Membership;
 import io.spirula.mgr.plan.ClusterState;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,6 +64,12 @@ final class TokenDiscovery implements Discovery {
         source = HostNetwork.source(machine).or(() -> last);
         return !source.equals(last)
                 && last.filter(address -> !HostNetwork.isOwn(address)).isPresent();
+    }
+
+    @Override
+    public Optional<JoinToken> token(Membership machine) {
+        return Optional.ofNullable(options.token())
+                .filter(token -> Instant.now().isBefore(token.expiry()));
     }
 
     @Override

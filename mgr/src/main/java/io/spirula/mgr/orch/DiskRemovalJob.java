@@ -4,8 +4,10 @@ import static io.spirula.common.command.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.CommandException;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.pg.PgState;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.Uuid;
+import io.spirula.crush.CrushMap;
 import io.spirula.mgr.plan.ClusterCommand;
 import io.spirula.mgr.plan.ClusterState;
 import io.spirula.mgr.plan.DiskRemoval;
@@ -63,10 +65,21 @@ record DiskRemovalJob(Inventory inventory) {
                 .toList());
         List<ClusterCommand> changes = new ArrayList<>();
         fresh.forEach(osd -> changes.addAll(begin(record(osd, "", keepsId, zaps))));
+        state().removals().stream()
+                .filter(running -> osds.contains(running.osd()) && !fresh.contains(running.osd()))
+                .filter(running -> keepsId && !running.keepsId() || zaps && !running.zaps())
+                .forEach(running -> {
+                    refuseIf(
+                            state().isDestroyed(running.osd()),
+                            Errno.EBUSY,
+                            "the removal of osd." + running.osd() + " is too far to be changed");
+                    changes.add(running.withAlso(keepsId, zaps).store());
+                });
         return new Order(
                 changes,
                 "Scheduled OSD(s) for removal. To cancel it, run 'ceph orch osd rm stop "
-                        + osds.stream().map(String::valueOf).collect(Collectors.joining(" ")) + "'",
+                        + osds.stream().map(String::valueOf).collect(Collectors.joining(" ")) + "'"
+                        + (keepsId ? ". Afterwards, 'spirula replace-osd' gives an id to a new disk" : ""),
                 fresh.stream().filter(osd -> state().weightOf(osd) > 0).toList());
     }
 
@@ -160,18 +173,24 @@ record DiskRemovalJob(Inventory inventory) {
         if (state().hasOsd(osd, successor)) {
             return Order.of(Integer.toString(osd));
         }
-        if (state().removal(osd)
+        Optional<String> earlier = state().removal(osd)
                 .filter(removal -> isCurrent(removal) && !state().isDestroyed(osd))
+                .map(DiskRemoval::successor);
+        if (earlier.filter(uuid -> uuid.isEmpty() || uuid.equals(successor.toString()))
                 .isPresent()) {
             return Order.of("-1");
         }
-        if (inventory.map().isUp(osd) || state().osdOf(successor).isPresent()) {
-            return Order.of(
-                    "-1",
-                    record(osd, successor.toString(), false, false).store(),
-                    DiskRemoval.noteSuccessor(successor, true));
-        }
         List<ClusterCommand> changes = new ArrayList<>();
+        earlier.ifPresent(failed -> changes.add(DiskRemoval.noteSuccessor(Uuid.parse(failed), false)));
+        if (inventory.map().isUp(osd) || state().osdOf(successor).isPresent()) {
+            changes.add(record(osd, successor.toString(), false, false).store());
+            changes.add(DiskRemoval.noteSuccessor(successor, true));
+            return Order.of("-1", changes);
+        }
+        if (inventory.map().crushMap().itemClass(osd) != null
+                && selectedClass(osd).isEmpty()) {
+            changes.add(forgetClass(osd)); // The new disk may be of another kind.
+        }
         if (!state().isDestroyed(osd)) {
             requireUnneeded(List.of(osd));
             changes.add(DiskRemoval.noteSuccessor(inventory.map().osd(osd).uuid(), false));
@@ -188,6 +207,34 @@ record DiskRemovalJob(Inventory inventory) {
         return Order.of(Integer.toString(osd), changes);
     }
 
+    /** Returns an OSD's device class if a rule selects that. A successor needs it to get the same data. */
+    private Optional<String> selectedClass(int osd) {
+        CrushMap crush = inventory.map().crushMap();
+        return Optional.ofNullable(crush.itemClass(osd))
+                .filter(name -> crush.takes().stream()
+                        .flatMap(item -> Stream.ofNullable(crush.unshadowed(item)))
+                        .anyMatch(shadow -> shadow.classId() == crush.classId(name)));
+    }
+
+    private static ClusterCommand forgetClass(int osd) {
+        return ClusterCommand.of("osd crush rm-device-class", "ids", List.of("osd." + osd));
+    }
+
+    /** Returns the commands that give a running successor the class that it needs. */
+    private List<ClusterCommand> inheritClass(DiskRemoval removal) {
+        List<ClusterCommand> commands = new ArrayList<>();
+        selectedClass(removal.osd())
+                .ifPresent(name -> state().osdOf(Uuid.parse(removal.successor())).stream()
+                        .filter(osd -> inventory.map().isUp(osd)
+                                && !name.equals(inventory.map().crushMap().itemClass(osd)))
+                        .forEach(osd -> {
+                            commands.add(forgetClass(osd));
+                            commands.add(ClusterCommand.of(
+                                    "osd crush set-device-class", "class", name, "ids", List.of("osd." + osd)));
+                        }));
+        return commands;
+    }
+
     private static ClusterCommand giveUp(String prefix, int osd) {
         return ClusterCommand.of(prefix, "id", osd, "yes_i_really_mean_it", true);
     }
@@ -196,6 +243,7 @@ record DiskRemovalJob(Inventory inventory) {
     boolean isReadyToBegin(DiskRemoval removal) {
         return !removal.successor().isEmpty()
                 && isCurrent(removal)
+                && inheritClass(removal).isEmpty()
                 && state().osdOf(Uuid.parse(removal.successor())).stream()
                         .anyMatch(osd -> inventory.sizeOf(osd).isPresent());
     }
@@ -211,7 +259,7 @@ record DiskRemovalJob(Inventory inventory) {
         }
         if (!removal.successor().isEmpty()) {
             return DiskRemoval.hasReplaced(state(), Uuid.parse(removal.successor()))
-                    ? Step.await("its successor has yet to start")
+                    ? new Step(inheritClass(removal), "its successor has yet to start")
                     : Step.run(withdraw(removal)); // The successor has been removed.
         }
         if (state().weightOf(osd) > 0 && removal.weight() == DiskRemoval.NO_WEIGHT) { // It has started meanwhile.
@@ -222,11 +270,13 @@ record DiskRemovalJob(Inventory inventory) {
                     .toList());
         }
         if (!inventory.safety().isDrained(osd)) {
+            long damaged = inventory.pgMap().count(pg -> (pg & PgState.INCONSISTENT) != 0);
             return Step.await(inventory.safety().pgsOn(osd) + " PGs are still on it"
                     + new StopGate(inventory)
                             .unhealthy()
                             .map(states -> "; " + states)
-                            .orElse(""));
+                            .orElse("")
+                    + (damaged > 0 ? "; " + damaged + " PGs are inconsistent: see 'ceph health detail'" : ""));
         }
         Optional<KnownDisk> disk = state().disk(osd);
         if (disk.isPresent() && !inventory.isRetired(osd)) {

@@ -2,6 +2,7 @@ package io.spirula.mgr.orch;
 
 import static io.spirula.common.command.CommandPreconditions.refuseIf;
 
+import io.spirula.common.deployment.JoinKeyNames;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
@@ -13,6 +14,7 @@ import io.spirula.mgr.plan.KnownDisk;
 import io.spirula.mgr.plan.MonitorPlan;
 import io.spirula.mgr.plan.NodePlan;
 import io.spirula.mgr.plan.RecordJson;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,8 +22,16 @@ import java.util.stream.Stream;
 
 /** Drains a host, and removes it. A lost machine takes the same way as one that runs. */
 record HostRemovalJob(Inventory inventory) {
-    /** @param goal {@code DRAINING}, or {@code LEAVING} to remove the host afterwards */
-    Order start(String host, HostRecord.State goal) {
+    /** The time in which the server of a removed host gives up its disks. */
+    private static final Duration FAREWELL = Duration.ofMinutes(5);
+
+    /**
+     * Begins the drain of a host.
+     *
+     * @param goal {@code DRAINING}, or {@code LEAVING} to remove the host afterwards
+     * @param zaps whether its devices are wiped at the end
+     */
+    Order start(String host, HostRecord.State goal, boolean zaps) {
         ClusterState state = inventory.state();
         List<String> running = inventory.runningOn(host);
         String refused = host + " cannot be drained: ";
@@ -36,7 +46,7 @@ record HostRemovalJob(Inventory inventory) {
         });
         requireSuccessors(host, record, running, refused);
         List<Integer> osds = inventory.osdsOf(host);
-        Order disks = new DiskRemovalJob(inventory).start(osds, false, false);
+        Order disks = new DiskRemovalJob(inventory).start(osds, false, zaps);
         List<ClusterCommand> changes = new ArrayList<>(disks.changes());
         changes.add(record.store(host));
         // The data of a lost host has to be rebuilt in any case, and can wait for a new one.
@@ -91,19 +101,33 @@ record HostRemovalJob(Inventory inventory) {
                         .toList());
     }
 
-    List<ClusterCommand> next() {
+    List<ClusterCommand> next(Waits waits) {
         List<ClusterCommand> commands = new ArrayList<>();
         inventory.state().hosts().forEach((host, record) -> {
             if (record.state() == HostRecord.State.GONE) {
                 // The server learns of its removal with this key, so it goes last.
-                if (inventory.isOffline(host)) {
-                    commands.addAll(removeKeys(Stream.of(HostReport.keyOf(host))));
+                List<ClusterCommand> revocation = removeKeys(Stream.of(HostReport.keyOf(host)));
+                if (!revocation.isEmpty()
+                        && (inventory.isOffline(host) || waits.hasLasted("end of " + host, FAREWELL))) {
+                    commands.addAll(revocation);
                 }
             } else if (record.state() != HostRecord.State.SERVING) {
                 commands.addAll(advance(host, record));
             }
         });
+        if (inventory.cluster().keys().containsKey(HostReport.SHARED_KEY) && !isSharedKeyNeeded()) {
+            commands.addAll(removeKeys(Stream.of(HostReport.SHARED_KEY)));
+        }
         return commands;
+    }
+
+    /** Every host has known the shared key, so it stays only for a token, or for a server without a key of its own. */
+    private boolean isSharedKeyNeeded() {
+        return !inventory.areReportsComplete()
+                || !inventory.received().keySet().containsAll(inventory.servers())
+                || inventory.received().values().stream()
+                        .anyMatch(last -> last.key().equals(HostReport.SHARED_KEY))
+                || inventory.cluster().keys().keySet().stream().anyMatch(JoinKeyNames::isOne);
     }
 
     private List<ClusterCommand> advance(String host, HostRecord record) {

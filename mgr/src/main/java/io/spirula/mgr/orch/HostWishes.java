@@ -56,6 +56,12 @@ record HostWishes(Inventory inventory) {
                             .cluster()
                             .keys()
                             .containsKey(new EntityName(EntityType.MDS, KnownDisk.mdsNameAtHome(host)));
+            // An adopted gateway must return after a reinstallation.
+            if (next.wantsGateway == null
+                    && !report.abilities().hasGateway()
+                    && report.daemons().containsKey("rgw." + host)) {
+                next.wantsGateway = true;
+            }
             next.hasHome = report.abilities().hasHome();
             next.address = report.address();
             next.version = HostReport.Release.version(report.release().running());
@@ -163,30 +169,47 @@ record HostWishes(Inventory inventory) {
 
     Order wantMds(String host) {
         requireServing(host);
-        return change(host, host + " gets a metadata server", next -> next.wantsMds = true);
+        return change(host, host + " gets a metadata server", next -> {
+            next.wantsMds = true;
+            next.stopped.removeIf(daemon -> daemon.startsWith("mds."));
+        });
     }
 
-    /** @param frontends empty to keep the present ones */
-    Order wantGateway(String host, boolean isWanted, String frontends) {
+    /**
+     * Starts or removes a host's gateway. A new endpoint comes with a restart, whose end tells that the server has
+     * tried it.
+     *
+     * @param frontends empty to keep the present ones, or {@link HostRecord#OWN_FRONTENDS}
+     * @param number a number that no earlier restart had
+     */
+    Order wantGateway(String host, boolean isWanted, String frontends, int number) {
         HostReport.Abilities abilities = (isWanted ? requireServing(host) : requireOnline(host)).abilities();
         refuseIf(
                 isWanted && !abilities.hasGateway() && !abilities.hasHelper(),
                 Errno.EINVAL,
                 "the server of " + host + " has --no-gateway, and is not the package's service: restart it without");
         List<ClusterCommand> changes = new ArrayList<>();
+        HostRecord record = inventory.state().host(host);
+        String daemon = "rgw." + host;
+        String wanted = !isWanted || frontends.equals(HostRecord.OWN_FRONTENDS)
+                ? ""
+                : frontends.isEmpty() ? record.frontends() : frontends;
         if (!abilities.hasGateway() && (!isWanted || !frontends.isEmpty())) { // A unit reads the central configuration.
-            String who = "client.rgw." + host;
+            String who = "client." + daemon;
             changes.add(
-                    isWanted
-                            ? ClusterCommand.of("config set", "who", who, "name", "rgw_frontends", "value", frontends)
-                            : ClusterCommand.of("config rm", "who", who, "name", "rgw_frontends"));
+                    wanted.isEmpty()
+                            ? ClusterCommand.of("config rm", "who", who, "name", "rgw_frontends")
+                            : ClusterCommand.of("config set", "who", who, "name", "rgw_frontends", "value", wanted));
         }
-        changes.add(inventory
-                .state()
-                .host(host)
-                .with(next -> {
+        changes.add(record.with(next -> {
                     next.wantsGateway = isWanted;
-                    next.frontends = isWanted && frontends.isEmpty() ? next.frontends : frontends;
+                    next.frontends = wanted;
+                    next.stopped.remove(daemon);
+                    if (isWanted
+                            && inventory.daemonsOf(host).contains(daemon)
+                            && !(inventory.isRunning(daemon) && wanted.equals(record.frontends()))) {
+                        next.restarts.put(daemon, number);
+                    }
                 })
                 .store(host));
         return Order.of(host + (isWanted ? " starts its" : " stops its") + " gateway", changes);
@@ -244,6 +267,23 @@ record HostWishes(Inventory inventory) {
      * @param number a number that no earlier restart had
      */
     Order control(String action, String daemon, boolean isForced, int number) {
+        Optional<KnownDisk> purged = Inventory.osdsAmong(List.of(daemon)).stream()
+                .filter(osd -> action.equals("start") && !inventory.map().exists(osd))
+                .flatMap(osd -> inventory.state().recordedDisk(osd).stream())
+                .findFirst();
+        if (purged.isPresent()) { // Only 'ceph osd purge' leaves such a record.
+            KnownDisk disk = purged.get();
+            refuseIf(
+                    !inventory
+                            .cluster()
+                            .keys()
+                            .containsKey(new EntityName(EntityType.OSD, Integer.toString(disk.osd()))),
+                    Errno.EINVAL,
+                    daemon + " has been purged: first add its key, as docs/operate/repair.md describes");
+            return Order.of(
+                    "Scheduled to start " + daemon + " on host '" + disk.host() + "'",
+                    ClusterCommand.of("osd new", "uuid", disk.uuid().toString(), "id", disk.osd()));
+        }
         String host = inventory.servers().stream()
                 .filter(one -> inventory.daemonsOf(one).contains(daemon))
                 .findFirst()

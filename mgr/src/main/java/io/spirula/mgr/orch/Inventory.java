@@ -89,6 +89,13 @@ record Inventory(
         return Optional.ofNullable(received.get(host)).map(ServerReports.Received::report);
     }
 
+    /** Returns whether a host's server has answered the last request to examine the host. */
+    boolean hasScanned(String host) {
+        return report(host)
+                .filter(report -> report.scan().number() >= state.host(host).scans())
+                .isPresent();
+    }
+
     boolean isOffline(String host) {
         return areReportsComplete && !received.containsKey(host);
     }

@@ -56,7 +56,7 @@ record MaintenanceJob(Inventory inventory) {
                 changes);
     }
 
-    /** @param isOffline whether to end the maintenance of an absent host at once, so that the cluster recovers */
+    /** @param isOffline whether the cluster may recover at once, without the host or the daemons that it lacks */
     Order exit(String host, boolean isOffline) {
         HostMaintenance record = inventory.state().maintenances().get(host);
         if (record == null) {
@@ -66,10 +66,16 @@ record MaintenanceJob(Inventory inventory) {
                 isOffline && inventory.report(host).isEmpty() && !inventory.isOffline(host),
                 Errno.EAGAIN,
                 "the server of " + host + " has yet to report, try again");
+        if (!isOffline) {
+            return Order.of(host + " leaves maintenance", store(host, record.in(HostMaintenance.Phase.LEAVING)));
+        }
         // A server that runs may be stopping its daemons just now, which the gate knows only from the record.
-        return isOffline && inventory.isOffline(host)
-                ? Order.of(host + " has left maintenance", end(host, record))
-                : Order.of(host + " leaves maintenance", store(host, record.in(HostMaintenance.Phase.LEAVING)));
+        List<ClusterCommand> changes = clearFlag(host, record);
+        changes.add(
+                inventory.isOffline(host)
+                        ? ClusterCommand.removeRecord(HostMaintenance.RECORDS + host)
+                        : store(host, new HostMaintenance(HostMaintenance.Phase.LEAVING, false, record.daemons())));
+        return Order.of(host + (inventory.isOffline(host) ? " has left" : " leaves") + " maintenance", changes);
     }
 
     /** Ends the maintenances of the hosts whose daemons are back. */
@@ -95,19 +101,24 @@ record MaintenanceJob(Inventory inventory) {
         return commands;
     }
 
-    /** Returns the commands that delete a record, and the flag that came with it. Release 0.2 flags the host. */
+    /** Returns the commands that delete a record, and the flag that came with it. */
     List<ClusterCommand> end(String host, HostMaintenance record) {
-        List<ClusterCommand> commands = new ArrayList<>();
-        if (record.ownsFlag()) {
-            List<Integer> flagged = inventory.osdsOf(host).stream()
-                    .filter(osd -> inventory.map().osd(osd).has(OsdState.NOOUT))
-                    .toList();
-            commands.addAll(flag(
-                    "osd unset-group",
-                    flagged.isEmpty() && inventory.bucketOf(host).isPresent() ? List.of(host) : names(flagged)));
-        }
+        List<ClusterCommand> commands = clearFlag(host, record);
         commands.add(ClusterCommand.removeRecord(HostMaintenance.RECORDS + host));
         return commands;
+    }
+
+    /** A disk may have moved to another host meanwhile. Release 0.2 flags the host. */
+    private List<ClusterCommand> clearFlag(String host, HostMaintenance record) {
+        List<Integer> flagged = Stream.concat(
+                        inventory.osdsOf(host).stream(),
+                        Inventory.osdsAmong(record.daemons()).stream()
+                                .filter(osd -> inventory.map().exists(osd)
+                                        && !inventory.state().maintenances().containsKey(inventory.hostOf(osd))))
+                .filter(osd -> inventory.map().osd(osd).has(OsdState.NOOUT))
+                .toList();
+        List<String> who = flagged.isEmpty() && inventory.bucketOf(host).isPresent() ? List.of(host) : names(flagged);
+        return new ArrayList<>(flag("osd unset-group", record.ownsFlag() ? who : List.of()));
     }
 
     private static List<String> names(List<Integer> osds) {

@@ -53,6 +53,7 @@ record OrchListings(
                 "orch describe",
                 _ -> CommandHandlerResult.output(RecordJson.encode(overviews.apply(inventories.get())) + "\n"));
         commands.on("orch host ok-to-stop", this::okToStop);
+        commands.on("orch device ls", this::disks);
         commands.on(
                 "orch unsupported",
                 _ -> inventories.get().servers().isEmpty()
@@ -71,17 +72,27 @@ record OrchListings(
                                 .put("paused", false)));
         listings.put("orch host ls", this::hosts);
         listings.put("orch ps", this::daemons);
-        listings.put("orch device ls", this::disks);
+
         listings.put("orch osd rm status", this::removals);
         listings.put("orch upgrade status", (now, _) -> upgrade(now));
-        listings.forEach((prefix, listing) -> commands.on(prefix, call -> {
-            Inventory now = inventories.get();
-            refuseIf(now.servers().isEmpty(), Errno.ENOENT, UnsupportedFeatureCommands.NO_ORCHESTRATOR);
-            invalidIf(
-                    !call.string("format", "plain").matches("plain|json(-pretty)?"),
-                    "the formats are plain, json and json-pretty");
-            return listing.apply(now, call);
-        }));
+        listings.forEach((prefix, listing) -> commands.on(prefix, call -> listing.apply(inventoryFor(call), call)));
+    }
+
+    private Inventory inventoryFor(CommandInvocation call) {
+        Inventory now = inventories.get();
+        refuseIf(now.servers().isEmpty(), Errno.ENOENT, UnsupportedFeatureCommands.NO_ORCHESTRATOR);
+        invalidIf(
+                !call.string("format", "plain").matches("plain|json(-pretty)?"),
+                "the formats are plain, json and json-pretty");
+        return now;
+    }
+
+    /** Returns the hosts whose devices a call of {@code orch device ls} lists. */
+    static List<String> hostsOf(Inventory now, CommandInvocation call) {
+        return now.servers().stream()
+                .filter(host ->
+                        !call.has("hostname") || call.strings("hostname").contains(host))
+                .toList();
     }
 
     private CommandHandlerResult okToStop(CommandInvocation call) {
@@ -100,7 +111,7 @@ record OrchListings(
     private static String status(Inventory now, String host) {
         return now.state().maintenances().containsKey(host)
                 ? "maintenance"
-                : now.isOffline(host) && now.runningOn(host).isEmpty() ? "offline" : "";
+                : now.isOffline(host) && now.runningOn(host).isEmpty() ? "Offline" : "";
     }
 
     private static List<String> labels(Inventory now, String host) {
@@ -158,13 +169,19 @@ record OrchListings(
                 String problem = now.report(host)
                         .map(report -> report.daemons().getOrDefault(daemon, ""))
                         .orElse("");
-                boolean isHeld =
-                        record.stopped().contains(daemon) || now.state().isInMaintenance(host);
+                boolean isHeld = record.stopped().contains(daemon)
+                        || now.state().isInMaintenance(host)
+                        || Inventory.osdsAmong(List.of(daemon)).stream().anyMatch(now.state()::isDestroyed);
                 int status = now.isRunning(daemon)
                         ? 1
                         : isHeld ? 0 : now.report(host).isPresent() ? -1 : -2;
                 String word = List.of("unknown", "error", "stopped", "running").get(status + 2);
-                table.row(daemon, host, word, record.version(), status == -1 ? CommandInvocation.shown(problem) : "");
+                boolean isRunByHand = status == 1
+                        && now.report(host)
+                                .filter(report -> !report.daemons().containsKey(daemon))
+                                .isPresent();
+                String version = isRunByHand ? "<unknown>" : record.version();
+                table.row(daemon, host, word, version, status == -1 ? CommandInvocation.shown(problem) : "");
                 Json json = Json.object()
                         .put("daemon_id", id)
                         .put("daemon_name", daemon)
@@ -182,36 +199,35 @@ record OrchListings(
                         .put("service_name", type)
                         .put("status", status)
                         .put("status_desc", word)
-                        .put("version", record.version()));
+                        .put("version", version));
             }
         }
         return CommandOutputFormats.of(
                 call, () -> table.isEmpty() ? "No daemons reported\n" : table.toString(), () -> all);
     }
 
-    private CommandHandlerResult disks(Inventory now, CommandInvocation call) {
+    CommandHandlerResult disks(CommandInvocation call) {
+        Inventory now = inventoryFor(call);
         TextTable table = new TextTable("HOST", "DEVICE", "SIZE", "MODEL", "SERIAL", "USE", "HEALTH");
         List<Object> all = new ArrayList<>();
         List<Device> inUse = devices.get();
-        for (String host : now.servers()) {
-            if (!call.has("hostname") || call.strings("hostname").contains(host)) {
-                List<HostReport.Device> disks = new HostDisks(now, host).list(inUse);
-                disks.forEach(disk -> table.row(Stream.of(
-                                host,
-                                disk.name(),
-                                disk.bytes() > 0 ? NumberFormats.bytes(disk.bytes()) : "",
-                                disk.model(),
-                                disk.serial(),
-                                disk.use(),
-                                disk.health())
-                        .map(cell -> cell.isBlank() ? "-" : CommandInvocation.shown(cell.strip()))
-                        .toList()));
-                all.add(Json.object()
-                        .put("addr", now.state().host(host).address())
-                        .put("devices", Json.list(disks, OrchListings::json))
-                        .put("labels", labels(now, host))
-                        .put("name", host));
-            }
+        for (String host : hostsOf(now, call)) {
+            List<HostReport.Device> disks = new HostDisks(now, host).list(inUse);
+            disks.forEach(disk -> table.row(Stream.of(
+                            host,
+                            disk.name(),
+                            disk.bytes() > 0 ? NumberFormats.bytes(disk.bytes()) : "",
+                            disk.model(),
+                            disk.serial(),
+                            disk.use(),
+                            disk.health())
+                    .map(cell -> cell.isBlank() ? "-" : CommandInvocation.shown(cell.strip()))
+                    .toList()));
+            all.add(Json.object()
+                    .put("addr", now.state().host(host).address())
+                    .put("devices", Json.list(disks, OrchListings::json))
+                    .put("labels", labels(now, host))
+                    .put("name", host));
         }
         return CommandOutputFormats.of(call, table::toString, () -> all);
     }

@@ -36,7 +36,8 @@ final class OrchOrders {
         Map<String, BiFunction<Inventory, CommandInvocation, Order>> all = new TreeMap<>();
         all.put(
                 "orch host drain",
-                (now, call) -> new HostRemovalJob(now).start(host(now, call), HostRecord.State.DRAINING));
+                (now, call) -> new HostRemovalJob(now)
+                        .start(host(now, call), HostRecord.State.DRAINING, call.flag("zap_osd_devices")));
         all.put("orch host rm", OrchOrders::removeHost);
         all.put("orch host label rm", (now, call) -> {
             invalidIf(
@@ -46,7 +47,8 @@ final class OrchOrders {
         });
         all.put(
                 "orch host maintenance enter",
-                (now, call) -> new MaintenanceJob(now).enter(server(now, call), call.flag("force")));
+                (now, call) -> new MaintenanceJob(now)
+                        .enter(server(now, call), call.flag("force") || call.flag("yes_i_really_mean_it")));
         all.put(
                 "orch host maintenance exit",
                 (now, call) -> new MaintenanceJob(now).exit(host(now, call), call.flag("offline")));
@@ -60,7 +62,7 @@ final class OrchOrders {
                 "orch host rescan",
                 (now, call) -> new HostWishes(now)
                         .rescan(call.string("hostname").equals("*") ? now.servers() : List.of(server(now, call))));
-        all.put("orch host run", OrchOrders::run);
+        all.put("orch host run", (now, call) -> run(now, call, random.nextInt()));
         all.put("orch device add", OrchOrders::addDisks);
         all.put(
                 "orch daemon",
@@ -160,10 +162,10 @@ final class OrchOrders {
                 call.flag("offline") && now.report(host).isPresent(),
                 Errno.EINVAL,
                 host + " is online: leave out --offline");
-        return new HostRemovalJob(now).start(host, HostRecord.State.LEAVING);
+        return new HostRemovalJob(now).start(host, HostRecord.State.LEAVING, false);
     }
 
-    private static Order run(Inventory now, CommandInvocation call) {
+    private static Order run(Inventory now, CommandInvocation call, int number) {
         String host = server(now, call);
         HostWishes wishes = new HostWishes(now);
         String frontends = call.string("frontends");
@@ -171,7 +173,7 @@ final class OrchOrders {
         return switch (call.string("what")) {
             case "mon" -> wishes.wantMonitor(host);
             case "mds" -> wishes.wantMds(host);
-            default -> wishes.wantGateway(host, call.string("what").equals("rgw"), frontends);
+            default -> wishes.wantGateway(host, call.string("what").equals("rgw"), frontends, number);
         };
     }
 

@@ -41,6 +41,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -58,6 +59,9 @@ public final class OrchestratorModule implements ManagerModule {
     private static final Duration BUSY_PERIOD = Duration.ofMillis(500);
 
     private static final Duration FORECAST_PERIOD = Duration.ofSeconds(30);
+
+    /** The time for which a listing waits for the examination of hosts. */
+    private static final Duration SCAN = Duration.ofSeconds(20);
 
     private final ClusterView cluster;
     private final PgMap pgMap;
@@ -115,16 +119,47 @@ public final class OrchestratorModule implements ManagerModule {
 
     @Override
     public void register(ManagerCommandDispatcher commands) {
-        new OrchListings(this::inventory, devices, this::overview).register(commands.catalog());
+        OrchListings listings = new OrchListings(this::inventory, devices, this::overview);
+        listings.register(commands.catalog());
+        commands.delegate(
+                "orch device ls",
+                (call, _, reply) -> answer(
+                        reply,
+                        call.flag("refresh")
+                                ? rescan(OrchListings.hostsOf(inventory(), call))
+                                        .thenApply(late -> listings.disks(call).withText(late))
+                                : CompletableFuture.completedFuture(listings.disks(call))));
         OrchOrders.all(random).forEach((prefix, check) -> {
             commands.catalog().on(prefix, call -> CommandHandlerResult.refused(Errno.EINVAL, "invalid arguments"));
             commands.delegate(
                     prefix,
-                    (call, _, reply) -> Futures.whenDone(
-                            queue.submit(() -> carryOut(now -> check.apply(now, call), call.flag("dry_run"))),
-                            (answer, error) -> reply.accept(
-                                    error == null ? CommandHandlerResult.output(answer + "\n") : refusal(error))));
+                    (call, _, reply) -> answer(
+                            reply,
+                            queue.submit(() -> carryOut(now -> check.apply(now, call), call.flag("dry_run")))
+                                    .thenApply(text -> CommandHandlerResult.output(text + "\n"))));
         });
+    }
+
+    private static void answer(Consumer<CommandHandlerResult> reply, CompletableFuture<CommandHandlerResult> outcome) {
+        Futures.whenDone(outcome, (result, error) -> reply.accept(error == null ? result : refusal(error)));
+    }
+
+    /** Lets servers examine their hosts, and waits for them. Returns a sentence about those that have not answered. */
+    private CompletableFuture<String> rescan(List<String> hosts) {
+        long deadline = reactor.clock().nanoTime() + SCAN.toNanos();
+        return queue.submit(() -> carryOut(now -> new HostWishes(now).rescan(hosts), false))
+                .thenCompose(_ -> AsyncLoop.whileTrue(() -> AsyncLoop.pause(reactor, BUSY_PERIOD)
+                        .thenApply(_ -> {
+                            Inventory now = inventory();
+                            return reactor.clock().nanoTime() - deadline < 0
+                                    && !hosts.stream().allMatch(host -> now.hasScanned(host) || now.isOffline(host));
+                        })))
+                .thenApply(_ -> {
+                    String late = hosts.stream()
+                            .filter(Predicate.not(inventory()::hasScanned))
+                            .collect(Collectors.joining(", "));
+                    return late.isEmpty() ? "" : "these hosts have not examined their devices again: " + late;
+                });
     }
 
     private static CommandHandlerResult refusal(Throwable error) {
@@ -201,7 +236,7 @@ public final class OrchestratorModule implements ManagerModule {
         plans.put("note the servers' reports", now -> new HostWishes(now).next(waits));
         plans.put("end a maintenance", now -> new MaintenanceJob(now).next(waits));
         plans.put("remove a disk", this::removeDisks);
-        plans.put("remove a host", now -> new HostRemovalJob(now).next());
+        plans.put("remove a host", now -> new HostRemovalJob(now).next(waits));
         plans.put("weigh a new disk", now -> new DiskRemovalJob(now).resizes());
         plans.put("retire a missing disk", now -> new DiskRemovalJob(now).superseded());
         plans.put("place the monitors", now -> new MonitorJob(now).next(waits));

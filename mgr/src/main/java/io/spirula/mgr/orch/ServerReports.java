@@ -31,8 +31,8 @@ final class ServerReports {
     private Map<String, Optional<HostReport>> parsed = Map.of();
     private @Nullable Long activeSinceNanos;
 
-    /** A report, and the time at which it has arrived. */
-    record Received(HostReport report, Instant time) {}
+    /** A report, the time at which it has arrived, and the key of its sender. */
+    record Received(HostReport report, Instant time, EntityName key) {}
 
     ServerReports(ServiceDaemonRegistry services, Clock clock) {
         this.services = services;
@@ -47,7 +47,8 @@ final class ServerReports {
             String text = server.status().getOrDefault(HostReport.STATUS_KEY, "");
             if (clock.nanoTime() - server.seenNanos() < SILENCE.toNanos() && isKeyOfServer(server.key())) {
                 used.computeIfAbsent(text, this::parse)
-                        .ifPresent(report -> reports.put(report.host(), new Received(report, server.seen())));
+                        .ifPresent(report ->
+                                reports.put(report.host(), new Received(report, server.seen(), server.key())));
             }
         }
         parsed = used;

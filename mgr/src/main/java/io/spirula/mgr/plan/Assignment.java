@@ -58,11 +58,17 @@ public record Assignment(ClusterState state, String host) {
                 && !state.monitors().containsKey(name);
     }
 
+    /** Returns whether the upgrade waits for this host, so that a failing daemon may be the release's fault. */
+    public boolean isBeingUpgraded() {
+        Upgrade.Turn turn = state.upgrade().turn();
+        return turn != null && turn.host().equals(host);
+    }
+
     /** Returns whether the server has to restart now, into the package that its host has installed. */
     public boolean restartsInto(HostReport.Release release) {
         Upgrade.Turn turn = state.upgrade().turn();
         return turn != null
-                && turn.host().equals(host)
+                && isBeingUpgraded()
                 && turn.release().equals(release.installed())
                 && !release.installed().equals(release.running());
     }

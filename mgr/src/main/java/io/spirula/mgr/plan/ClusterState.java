@@ -192,13 +192,23 @@ public final class ClusterState {
         if (all == null) {
             all = IntStream.range(0, map.maxOsd())
                     .filter(map::exists)
-                    .mapToObj(osd -> KnownDisk.parse(osd, records.getOrDefault(KnownDisk.RECORDS + osd, "")))
+                    .mapToObj(this::recordedDisk)
                     .flatMap(Optional::stream)
                     .filter(disk -> isDestroyed(disk.osd()) || hasOsd(disk.osd(), disk.uuid()))
                     .toList();
             disks = all;
         }
         return all;
+    }
+
+    /** Returns the record of an id's disk, whose OSD may have left the map. */
+    public Optional<KnownDisk> recordedDisk(int osd) {
+        return KnownDisk.parse(osd, records.getOrDefault(KnownDisk.RECORDS + osd, ""));
+    }
+
+    /** Returns whether each host with disks has a record, which no server of release 0.2 gets. */
+    public boolean haveAllServersReported() {
+        return !disks().isEmpty() && disks().stream().allMatch(disk -> hosts().containsKey(disk.host()));
     }
 
     public Optional<KnownDisk> disk(int osd) {

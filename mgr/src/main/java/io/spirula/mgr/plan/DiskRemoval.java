@@ -53,4 +53,8 @@ public record DiskRemoval(
     public DiskRemoval begun() {
         return new DiskRemoval(osd, uuid, host, weight, "", mayErase, keepsId, zaps);
     }
+
+    public DiskRemoval withAlso(boolean keepId, boolean zap) {
+        return new DiskRemoval(osd, uuid, host, weight, successor, mayErase, keepsId || keepId, zaps || zap);
+    }
 }

@@ -41,6 +41,9 @@ public record HostRecord(
         List<DiskOrder> orders) {
     public static final String RECORDS = "host/";
 
+    /** The word with which an order leaves the gateway's endpoints to the host again. */
+    public static final String OWN_FRONTENDS = "default";
+
     /** The record of a host of which nothing special is wanted. */
     public static final HostRecord NEW = new HostRecord(
             State.SERVING, "", "", false, false, false, null, "", "", new TreeSet<>(), new TreeMap<>(), 0, List.of());

@@ -38,6 +38,9 @@ public record HostReport(
     /** The start of the names of the servers' keys. */
     public static final String KEY = "spirula-server";
 
+    /** The key that join tokens may read, and that servers of release 0.2 share. It exists only while it is needed. */
+    public static final EntityName SHARED_KEY = EntityName.client(KEY);
+
     /**
      * The programs of a host. Each is a version, a plus sign and a checksum, or just a version without a package.
      *
@@ -98,7 +101,7 @@ public record HostReport(
         }
     }
 
-    /** Returns the name of the key of a server with a home. Unlike that of the others, it can be revoked alone. */
+    /** Returns the name of a server's own key. */
     public static EntityName keyOf(String host) {
         return EntityName.client(KEY + "." + host);
     }

@@ -11,6 +11,7 @@ import io.spirula.common.auth.RevokedKeys;
 import io.spirula.common.auth.RotatingKeys;
 import io.spirula.common.auth.TicketLifetimes;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.deployment.JoinKeyNames;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;

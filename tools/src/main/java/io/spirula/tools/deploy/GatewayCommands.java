@@ -1,11 +1,14 @@
 package io.spirula.tools.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.spirula.mgr.plan.HostRecord;
 import io.spirula.mgr.plan.HostReport;
+import io.spirula.mgr.plan.Overview;
 import io.spirula.rgw.daemon.FrontendEndpoint;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -61,7 +64,9 @@ record GatewayCommands(Deployment deployment) {
 
     /** Starts a gateway on a host, or changes its port. The port is in the monitors, and survives a reinstallation. */
     void add(String name, Frontend frontend) {
-        String wanted = Objects.requireNonNullElseGet(frontend.option(), () -> centralFrontends(name));
+        String central = centralFrontends(name);
+        String wanted = Objects.requireNonNullElse(frontend.option(), central);
+        Optional<Overview.Host> before = deployment.overview().host(name);
         deployment.tell(deployment.order("orch host run", "hostname", name, "what", "rgw", "frontends", wanted));
         List<String> ports = wanted.isEmpty()
                 ? List.of()
@@ -74,7 +79,16 @@ record GatewayCommands(Deployment deployment) {
                                 .valueStream()
                                 .anyMatch(url -> url.asText().endsWith(port)));
         deployment.await("the gateway of " + name + " serves", Deployment.START, () -> {
-            String problem = HostJobs.problemOf(deployment.host(name), "rgw.");
+            Overview.Host host = deployment.host(name);
+            if (host.report() == null || host.record().restarts().containsKey("rgw." + name)) {
+                return "its server has yet to restart it";
+            }
+            String failure = host.report().daemons().getOrDefault("rgw." + name, "");
+            if (frontend.option() != null && !failure.matches("|it is starting")) {
+                before.ifPresent(former -> restore(former, central));
+                throw new DeployException(name + ": " + failure + "\nThe gateway keeps its former settings.");
+            }
+            String problem = HostJobs.problemOf(host, "rgw.");
             return problem != null
                     ? problem
                     : gateways(name).anyMatch(serves)
@@ -93,6 +107,15 @@ record GatewayCommands(Deployment deployment) {
                                             .map(JsonNode::asText)
                                             .collect(Collectors.joining(" "))));
         }
+    }
+
+    private void restore(Overview.Host former, String central) {
+        String frontends = Stream.of(former.record().frontends(), central)
+                .filter(value -> !value.isEmpty())
+                .findFirst()
+                .orElse(HostRecord.OWN_FRONTENDS);
+        String what = former.daemons().contains("rgw." + former.name()) ? "rgw" : "no-rgw";
+        deployment.order("orch host run", "hostname", former.name(), "what", what, "frontends", frontends);
     }
 
     /** Returns the value that the operator has set with {@code ceph config set}, or an empty string. */

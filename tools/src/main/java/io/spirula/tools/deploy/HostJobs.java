@@ -26,7 +26,10 @@ record HostJobs(Deployment deployment) {
         try {
             deployment.tell(deployment.order("orch host rm", "hostname", name, "force", true));
         } catch (DeployException e) {
-            if (e.errno != Errno.ENOENT) {
+            // A script may switch the host off next, so a misspelled name must fail.
+            if (e.errno != Errno.ENOENT
+                    || deployment.state().host(name).state() != HostRecord.State.GONE
+                            && !deployment.values(Deployment.SEPARATE_HOSTS).containsKey(name)) {
                 throw e;
             }
             deployment.out().println(e.getMessage());

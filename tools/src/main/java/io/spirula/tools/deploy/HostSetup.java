@@ -157,6 +157,18 @@ record HostSetup(Deployment deployment, String wrappingKey) {
         Probe host = probe(address);
         HostReport twin = overview.host(host.name).map(Overview.Host::report).orElse(null);
         String separate = deployment.values(Deployment.SEPARATE_HOSTS).get(host.name);
+        // A second machine with the name of an absent host would follow that host's orders, too.
+        overview.host(host.name)
+                .map(Overview.Host::record)
+                .filter(known -> twin == null
+                        && !known.address().isEmpty()
+                        && !List.of(known.address(), known.wantedAddress()).contains(address))
+                .ifPresent(known -> {
+                    throw new DeployException(
+                            "there is a host " + host.name + " already, which was at " + known.address()
+                                    + ": give the new host another name with hostnamectl. If it takes that host's place, first run"
+                                    + " 'ceph orch host set-addr " + host.name + " " + address + "'");
+                });
         if (twin != null || separate != null && !host.hasSeparateDaemons && isUp(host.name)) {
             throw new DeployException(
                     "there is a host " + host.name + " already, at " + (twin != null ? twin.address() : separate)

@@ -132,7 +132,9 @@ record RollingUpgrade(Deployment deployment, Duration patience, boolean interrup
             throw new DeployException(
                     "the upgrade has stopped: " + failures.getFirst() + "\nRepair that, and run the command again.");
         }
-        Map<String, List<String>> versions = deployment.completeOverview().hosts().stream()
+        List<Overview.Host> hosts = deployment.completeOverview().hosts();
+        hosts.forEach(this::nameDaemonsRunByHand);
+        Map<String, List<String>> versions = hosts.stream()
                 .collect(Collectors.groupingBy(
                         host -> host.report() == null
                                 ? "unknown"
@@ -147,5 +149,15 @@ record RollingUpgrade(Deployment deployment, Duration patience, boolean interrup
                 .out()
                 .println(
                         "all hosts have version " + versions.keySet().iterator().next());
+    }
+
+    private void nameDaemonsRunByHand(Overview.Host host) {
+        HostReport report = host.report();
+        host.running().stream()
+                .filter(daemon -> report != null && !report.daemons().containsKey(daemon))
+                .forEach(daemon -> deployment
+                        .out()
+                        .println(
+                                host.name() + ": restart " + daemon + " yourself, because the server does not run it"));
     }
 }

@@ -9,27 +9,19 @@ import java.util.Map;
  * are accepted and ignored, and the reply says so.
  */
 public final class IgnoredCommandArguments {
-    private static final Map<String, String> ARGUMENTS = Map.of(
-            "cache drop",
-            "timeout",
-            "fs volume create",
-            "placement",
-            "orch device ls",
-            "refresh|wide",
-            "orch host drain",
-            "force",
-            "orch host label rm",
-            "force",
-            "orch host rescan",
-            "with_summary",
-            "orch ps",
-            "refresh",
-            "orch status",
-            "detail",
-            "osd pool create",
-            "expected_num_objects",
-            "pg dump_json",
-            "dumpcontents");
+    /** The ignored argument of each command that has one. */
+    private static final Map<String, String> ARGUMENTS = Map.ofEntries(
+            Map.entry("cache drop", "timeout"),
+            Map.entry("fs volume create", "placement"),
+            Map.entry("orch device ls", "wide"),
+            Map.entry("orch host drain", "force"),
+            Map.entry("orch host label rm", "force"),
+            Map.entry("orch host maintenance exit", "force"),
+            Map.entry("orch host rescan", "with_summary"),
+            Map.entry("orch ps", "refresh"),
+            Map.entry("orch status", "detail"),
+            Map.entry("osd pool create", "expected_num_objects"),
+            Map.entry("pg dump_json", "dumpcontents"));
 
     /** Regular expressions for the names of the ignored settings, by the prefix of the command that sets them. */
     private static final Map<String, String> SETTINGS = Map.of(
@@ -48,8 +40,7 @@ public final class IgnoredCommandArguments {
 
     /** Returns whether an argument of a command, or a setting that it changes, has no effect. */
     public static boolean isListed(String prefix, String name) {
-        return ARGUMENTS.containsKey(prefix) && name.matches(ARGUMENTS.get(prefix))
-                || SETTINGS.containsKey(prefix) && name.matches(SETTINGS.get(prefix));
+        return name.equals(ARGUMENTS.get(prefix)) || SETTINGS.containsKey(prefix) && name.matches(SETTINGS.get(prefix));
     }
 
     /**

@@ -151,6 +151,11 @@ public final class Supervisor implements RestartableDaemon {
         return lastFailure;
     }
 
+    /** Returns whether a stop has begun, after which the daemon never starts again. */
+    public boolean isStopped() {
+        return isStopped;
+    }
+
     /** Returns whether the daemon has failed, and waits for its next start. */
     public boolean isWaiting() {
         return running == null && failures.get() > 0;

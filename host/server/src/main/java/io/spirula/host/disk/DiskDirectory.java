@@ -358,7 +358,9 @@ public final class DiskDirectory {
     /** Deletes the keys that the cluster accepts, and makes this a {@link DiskContents.Removed} disk. The OSD stays. */
     public void giveUp(DiskLabel label) throws IOException {
         deleteMonitor();
-        write(path.resolve(REMOVED), label.with(label.membership().withKey("")).encode());
+        write(
+                path.resolve(REMOVED),
+                label.with(label.membership().withKey(Membership.Key.NONE)).encode());
         forgetKeyring();
         deletePlainKeys();
         Files.deleteIfExists(conf());

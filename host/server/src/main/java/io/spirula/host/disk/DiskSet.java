@@ -219,6 +219,7 @@ public final class DiskSet {
                                 .filter(other -> other.host().equals(one.host()))
                                 .count())
                         .thenComparingInt(one -> one.recoveries().size())
+                        .thenComparingInt(one -> one.key().number())
                         .thenComparingInt(one -> Collections.frequency(all, one)));
     }
 

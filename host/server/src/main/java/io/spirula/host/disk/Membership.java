@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * @param address the machine's last IP address
  * @param monitorAddress the IP address under which others reach its monitors; the same, unless its DNS name has another
  * @param monitorPort the first of the ports for its monitors
- * @param key its cephx key, in Base64, as a {@link SealedText}
+ * @param key its cephx key
  * @param monHost the monitors' last known addresses
  * @param monitorHosts the servers that had the monitors last
  * @param layout the layout with which this machine has created the cluster; empty if it has joined one, unless in the
@@ -30,20 +30,42 @@ public record Membership(
         String address,
         String monitorAddress,
         int monitorPort,
-        String key,
+        Key key,
         String monHost,
         List<String> monitorHosts,
         String layout,
         List<String> recoveries,
         List<String> addedDisks) {
-    /** The name under which servers without a home manage their cluster. */
-    public static final EntityName CLIENT = EntityName.client(HostReport.KEY);
+    /**
+     * A cephx key with all rights.
+     *
+     * @param secret in Base64, as a {@link SealedText}
+     * @param number rises with each key that the machine gets. Release 0.2 has only 0, the key that all servers share
+     */
+    public record Key(String secret, int number) {
+        public static final Key NONE = new Key("", 0);
+
+        public boolean isShared() {
+            return number == 0;
+        }
+
+        /** Leaves out the secret. */
+        @Override
+        public String toString() {
+            return "key " + number;
+        }
+    }
 
     /** The number of ports for monitors. A monitor is added before another is removed, so some are spare. */
     public static final int MONITOR_PORTS = 8;
 
     /** The start of the name of a recovery from monitor stores that may have been outdated. */
     private static final String FORCED = "forced-";
+
+    /** Returns the name of the machine's key. */
+    public EntityName client() {
+        return key.isShared() ? HostReport.SHARED_KEY : HostReport.keyOf(host);
+    }
 
     /** Returns whether an address is one of those that the machine has for its monitors. */
     public boolean isHere(EntityAddr monitor) {
@@ -71,14 +93,14 @@ public record Membership(
                 addedDisks);
     }
 
-    public Membership withKey(String resealed) {
+    public Membership withKey(Key other) {
         return new Membership(
                 fsid,
                 host,
                 address,
                 monitorAddress,
                 monitorPort,
-                resealed,
+                other,
                 monHost,
                 monitorHosts,
                 layout,

@@ -88,13 +88,18 @@ public record OsdDirectory(Path path) {
         DiskDirectory.write(path.resolve("keyring"), keyring);
     }
 
+    /** Returns whether the creation of a store for an OSD with this id has begun here. */
+    public boolean hasStoreOf(int osd) throws IOException {
+        return DiskDirectory.read(path.resolve("whoami")).orElse("").strip().equals(Integer.toString(osd));
+    }
+
     public void markComplete() throws IOException {
         DiskDirectory.write(path.resolve(DONE), "");
     }
 
     /** Deletes the key and the store. Returns false, and deletes nothing, unless they are those of this OSD. */
     public boolean erase(int osd, Uuid uuid) throws IOException {
-        if (!DiskDirectory.read(path.resolve("whoami")).orElse("").strip().equals(Integer.toString(osd))
+        if (!hasStoreOf(osd)
                 || !DiskDirectory.read(path.resolve(UUID))
                         .orElse(uuid.toString())
                         .strip()

@@ -34,7 +34,7 @@ class DiskSetTest {
                 "fd00::1",
                 "fd00::2",
                 7482,
-                "a+/key==",
+                new Membership.Key("a+/key==", 1),
                 "[v2:[fd00::2]:7482]",
                 List.of("one", "two"),
                 "2+2",
@@ -125,7 +125,9 @@ class DiskSetTest {
         disk.giveUp(label);
 
         assertThat(disk.path().toFile().list()).containsExactlyInAnyOrder("osd", "spirula.removed");
-        assertThat(disk.path().resolve("spirula.removed")).content().doesNotContain(cluster.key());
+        assertThat(disk.path().resolve("spirula.removed"))
+                .content()
+                .doesNotContain(cluster.key().secret());
         DiskSet disks = DiskSet.examine(List.of(disk.path()));
         assertThat(disks.membership()).isEmpty();
         assertThat(disks.all()).allMatch(disks::isRemoved).noneMatch(disks::isEmpty);

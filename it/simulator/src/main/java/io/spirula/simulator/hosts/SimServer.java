@@ -48,7 +48,7 @@ final class SimServer {
     String address;
     SimRelease installed;
     SimRelease running;
-    HostReport.Scan scan = HostReport.Scan.NONE;
+    List<HostReport.Device> devices = List.of();
     boolean isLost;
 
     /** The times of the last injected crash, and of the first start after that. */
@@ -282,7 +282,7 @@ final class SimServer {
                 orders.outcomes(),
                 List.of(),
                 List.of(),
-                scan,
+                new HostReport.Scan(assignment.record().scans(), devices, List.of()),
                 process.now().toEpochMilli());
     }
 }

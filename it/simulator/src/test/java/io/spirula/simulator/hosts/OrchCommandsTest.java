@@ -3,8 +3,13 @@ package io.spirula.simulator.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.spirula.common.auth.EntityAuth;
+import io.spirula.common.deployment.JoinKeyNames;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.maps.OsdState;
+import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
+import io.spirula.crush.CrushMap;
 import io.spirula.it.support.Tier;
 import io.spirula.librados.CommandResult;
 import io.spirula.mgr.plan.ClusterCommand;
@@ -87,7 +92,7 @@ class OrchCommandsTest {
         assertJson(ask("orch host ls", "host_pattern", "[ade]"), """
                 [{"addr": "10.0.0.1", "hostname": "a", "labels": [], "status": ""},
                  {"addr": "10.0.0.4", "hostname": "d", "labels": ["_no_schedule"], "status": "maintenance"},
-                 {"addr": "10.0.0.5", "hostname": "e", "labels": [], "status": "offline"}]""");
+                 {"addr": "10.0.0.5", "hostname": "e", "labels": [], "status": "Offline"}]""");
         assertThat(ask("orch host ls", "label", "_no_schedule").findValuesAsText("hostname"))
                 .containsExactly("d");
         assertThat(ask("orch host ls", "host_status", "Offline").findValuesAsText("hostname"))
@@ -132,18 +137,15 @@ class OrchCommandsTest {
 
     @Test
     void devicesAreListedWithTheReasonsWhyTheyAreNotAvailable() {
-        site.grow(2, 0);
-        site.servers.getLast().scan = new HostReport.Scan(
-                0,
-                List.of(
-                        new HostReport.Device(
-                                "sdb", 1L << 40, "Big Disk", "S1", true, HostReport.Device.FREE, "", true),
-                        new HostReport.Device("sdc", 1L << 30, "", "", false, "has partitions", "", true),
-                        new HostReport.Device("sr0", 0, "", "", false, HostReport.Device.FREE, "", false)),
-                List.of());
+        site.grow(3, 0);
+        SimServer server = site.servers.get(1);
+        server.devices = List.of(
+                new HostReport.Device("sdb", 1L << 40, "Big Disk", "S1", true, HostReport.Device.FREE, "", true),
+                new HostReport.Device("sdc", 1L << 30, "", "", false, "has partitions", "", true),
+                new HostReport.Device("sr0", 0, "", "", false, HostReport.Device.FREE, "", false));
         pass(5);
 
-        assertThat(ask("orch device ls").findValuesAsText("name")).containsExactly("a", "b");
+        assertThat(ask("orch device ls").findValuesAsText("name")).containsExactly("a", "b", "c");
         assertJson(ask("orch device ls", "hostname", List.of("b")), """
                 [{"addr": "10.0.0.2", "labels": [], "name": "b", "devices": [
                   {"available": true, "device_id": "Big_Disk_S1", "human_readable_type": "hdd", "lsm_data": {},
@@ -155,6 +157,12 @@ class OrchCommandsTest {
                    "sys_api": {"human_readable_size": "1 GiB", "model": "", "path": "/dev/sdc",
                                "rotational": "0", "size": 1073741824}}]}]""");
         refusal(Errno.EINVAL, "orch device ls", "format", "yaml");
+
+        server.devices = List.of();
+        server.process.stall(Duration.ofSeconds(5));
+        assertThat(ask("orch device ls", "refresh", true).findValues("path")).isEmpty();
+        server.kill();
+        assertThat(run("orch device ls", "refresh", true).orThrow().status()).endsWith("devices again: b");
     }
 
     @Test
@@ -241,5 +249,109 @@ class OrchCommandsTest {
         accept("orch host maintenance enter", "hostname", "c");
         assertThat(refusal(Errno.EBUSY, "orch host ok-to-stop", "hostname", "b"))
                 .contains("only 1 of 3 monitors");
+    }
+
+    private boolean hasKey(EntityName name) {
+        return run("auth get-key", "entity", name.toString()).code() == 0;
+    }
+
+    @Test
+    void theSharedKeyStaysOnlyForATokenOrAnAbsentServer() {
+        grow(3);
+        site.servers.getLast().kill();
+        pass(40);
+        site.run(SimSite.keyFor(HostReport.SHARED_KEY, EntityAuth.ADMIN_CAPS)).orThrow();
+        pass(60);
+        assertThat(hasKey(HostReport.SHARED_KEY)).isTrue();
+
+        EntityName token =
+                JoinKeyNames.until(site.servers.getFirst().process.now().plusSeconds(120));
+        site.run(SimSite.keyFor(token, Map.of("mon", "allow r"))).orThrow();
+        site.servers.getLast().start();
+        pass(90);
+        assertThat(hasKey(HostReport.SHARED_KEY)).isTrue();
+        pass(60);
+        assertThat(hasKey(HostReport.SHARED_KEY)).isFalse();
+    }
+
+    @Test
+    void aRemovedServerLosesItsKeyAlthoughItKeepsRunning() {
+        grow(4);
+        accept("orch host rm", "hostname", "d", "force", true);
+        site.await("d is gone", () -> site.state().host("d").state() == HostRecord.State.GONE);
+        assertThat(hasKey(HostReport.keyOf("d"))).isTrue();
+        pass(330);
+        assertThat(hasKey(HostReport.keyOf("d"))).isFalse();
+    }
+
+    @Test
+    void aRepeatedRemovalTakesFurtherOptions() {
+        grow(4);
+        accept("orch osd rm", "osd_id", List.of("3"));
+        accept("orch osd rm", "osd_id", List.of("3"), "replace", true);
+
+        site.await("it has ended", () -> site.state().removals().isEmpty());
+        assertThat(site.state().isDestroyed(3)).isTrue();
+        assertThat(ask("orch ps", "daemon_id", "3").findValuesAsText("status_desc"))
+                .containsExactly("stopped");
+    }
+
+    @Test
+    void aSecondDiskReplacesAnOsdAfterAFailedOneAndGetsTheClassThatARuleSelects() {
+        grow(3);
+        accept("osd crush rm-device-class", "ids", List.of("all"));
+        accept("osd crush set-device-class", "class", "nvme", "ids", List.of("0", "1", "2"));
+        accept("osd crush rule create-replicated", "name", "fast", "root", "default", "type", "host", "class", "nvme");
+        accept("osd pool set", "pool", "data", "var", "crush_rule", "val", "fast");
+        accept("orch osd replace", "id", 2, "uuid", "11111111-1111-4111-8111-111111111111");
+
+        accept(
+                "orch device add",
+                "hostname",
+                "c",
+                "replaces",
+                2,
+                "paths",
+                List.of(site.servers.getLast().newPath()));
+
+        site.await("osd.2 is removed", () -> !site.state().map().exists(2));
+        assertThat(site.state().map().crushMap().itemClass(3)).isEqualTo("nvme");
+        assertThat(site.state().records()).doesNotContainKey("successor/11111111-1111-4111-8111-111111111111");
+    }
+
+    @Test
+    void theNewDiskOfAStoppedOsdTellsItsOwnClassIfNoRuleSelectsTheOldOne() {
+        grow(3);
+        accept("osd crush rm-device-class", "ids", List.of("2"));
+        accept("osd crush set-device-class", "class", "tape", "ids", List.of("2"));
+        accept("orch daemon", "action", "stop", "name", "osd.2");
+        pass(30);
+
+        accept(
+                "orch device add",
+                "hostname",
+                "c",
+                "replaces",
+                2,
+                "paths",
+                List.of(site.servers.getLast().newPath()));
+
+        site.await("osd.2 is back", () -> site.state().map().isUp(2));
+        CrushMap crush = site.state().map().crushMap();
+        assertThat(crush.itemClass(2)).isEqualTo(crush.itemClass(0));
+    }
+
+    @Test
+    void aHostThatIsBackWithoutADiskCanLetTheClusterRecoverAtOnce() {
+        grow(4);
+        accept("orch host maintenance enter", "hostname", "d", "yes_i_really_mean_it", true);
+        pass(20);
+        site.servers.getLast().disks.firstEntry().getValue().isDead = true;
+        accept("orch host maintenance exit", "hostname", "d");
+        pass(20);
+        assertThat(site.state().map().osd(3).has(OsdState.NOOUT)).isTrue();
+
+        accept("orch host maintenance exit", "hostname", "d", "offline", true, "force", true);
+        assertThat(site.state().map().osd(3).has(OsdState.NOOUT)).isFalse();
     }
 }

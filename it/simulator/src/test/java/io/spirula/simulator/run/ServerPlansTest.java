@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.spirula.common.deployment.JoinKeyNames;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.UpActing;
@@ -29,7 +30,6 @@ import io.spirula.mgr.plan.PgSummary;
 import io.spirula.mgr.plan.PoolPlan;
 import io.spirula.mgr.plan.RecoveryPlan;
 import io.spirula.mgr.plan.RetiredDisk;
-import io.spirula.mon.auth.JoinKeyNames;
 import io.spirula.mon.daemon.StoppedMonitor;
 import io.spirula.rgw.store.rados.GatewayPools;
 import io.spirula.simulator.SimCluster;

@@ -48,10 +48,10 @@ class CommandComparisonTest {
     /** The commands that upstream Ceph does not have. */
     private static final List<String> OURS = List.of(
             "orch host rm <hostname> <force> <offline> <dry_run>",
-            "orch host drain <hostname> <force> <dry_run>",
+            "orch host drain <hostname> <force> <zap_osd_devices> <dry_run>",
             "orch host set-addr <hostname> <addr> <force> <dry_run>",
-            "orch host maintenance enter <hostname> <force> <dry_run>",
-            "orch host maintenance exit <hostname> <offline> <dry_run>",
+            "orch host maintenance enter <hostname> <force> <yes_i_really_mean_it> <dry_run>",
+            "orch host maintenance exit <hostname> <force> <offline> <dry_run>",
             "orch osd rm <osd_id> <replace> <force> <zap> <no_destroy> <dry_run>",
             "orch daemon <action> <name> <force>",
             "orch describe",

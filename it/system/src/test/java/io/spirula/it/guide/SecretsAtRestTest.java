@@ -175,7 +175,8 @@ class SecretsAtRestTest {
                         .forEach((name, auth) ->
                                 markers.put(name.toString(), auth.key().secret()));
             }
-            assertThat(markers).containsKeys("mon.", "osd.0", "client.admin", "client.spirula-server");
+            assertThat(markers).containsKeys("mon.", "osd.0", "client.admin");
+            assertThat(markers.keySet()).anyMatch(name -> name.startsWith("client.spirula-server."));
             Files.write(
                     temp.resolve("mon.backup"),
                     ceph(rados, "{'prefix':'mon backup'}").toArray());

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.host.disk.DiskContents;
+import io.spirula.host.disk.DiskDirectory;
+import io.spirula.host.disk.DiskLabel;
+import io.spirula.host.disk.Membership;
 import io.spirula.it.interop.Await;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.UpstreamCeph;
@@ -124,6 +128,53 @@ class ServerGuideTest {
                 "osd\nspirula.lock\nspirula.removed\n"::equals);
         assertThat(s3.get("bucket", "key")).isEqualTo(DATA);
         run("ceph-osd -i 3 --osd-data /mnt/disk4/osd --fsck").ok();
+
+        String undo = new GuidePage("operate/repair.md", temp)
+                .blocks("OSDs that were purged")
+                .getFirst();
+        run("export CEPH_CONF=/mnt/disk1/ceph.conf; ceph osd unset noup\n"
+                        + undo.replace("osd.N", "osd.3").replace("DIR", "/mnt/disk4/osd"))
+                .ok();
+        Await.that("back", PATIENCE, () -> run(ceph + "osd dump").ok().out(), out -> out.contains("osd.3 up"));
+    }
+
+    @Test
+    void aServerTradesTheSharedKeyForItsOwnAndGetsAnotherWithAToken() throws Exception {
+        String command = "spirula server /mnt/disk1 --memory 512M --public-addr 127.0.0.1 --port " + port;
+        String ceph = "ceph --conf /mnt/disk1/ceph.conf ";
+        start(command);
+        s3.createBucket("bucket");
+        run("spirula token /mnt/disk1").ok();
+        String shared =
+                run(ceph + "auth get-key client.spirula-server").ok().out().strip();
+        killTheServers();
+        DiskDirectory disk = new DiskDirectory(temp.resolve("disk1"));
+        DiskLabel label = ((DiskContents.Labeled) disk.examine()).label();
+        String own = label.membership().client().toString();
+        disk.write(label.with(label.membership().withKey(new Membership.Key(shared, 0)))); // As release 0.2 has it.
+
+        start(command);
+        run(ceph + "auth rm $(" + ceph + "auth ls | grep ^client.join-until)").ok();
+        Await.that(
+                "the shared key is gone",
+                PATIENCE,
+                () -> run(ceph + "auth ls").ok().out(),
+                keys -> !keys.contains("client.spirula-server\n"));
+        assertThat(contentOf(temp.resolve("disk1/spirula.label").toFile())).doesNotContain(shared);
+
+        run(ceph + "auth rotate " + own).ok();
+        Await.that(
+                "the server notices",
+                PATIENCE,
+                () -> contentOf(temp.resolve("log1").toFile()),
+                log -> log.contains("the monitors refuse the key " + own));
+        s3.put("bucket", "key", DATA);
+        String token = run("spirula token /mnt/disk1").ok().out().strip();
+        killTheServers();
+        assertThat(start(command + " --join " + token)).contains("S3 endpoint");
+        killTheServers();
+        start(command);
+        assertThat(s3.get("bucket", "key")).isEqualTo(DATA);
     }
 
     private String block(String heading, int number) throws IOException {

@@ -54,6 +54,7 @@ class DeploymentTest {
             spirula add-gateway h1""".formatted(disk)).ok();
         load.start();
 
+        load.event("mistakes of the operator", this::mistakes);
         load.event("a floating address", this::floatingAddress);
         load.event("a firewalled OSD", this::firewalledOsd);
         load.event("a killed gateway", this::killedGateway);
@@ -62,6 +63,17 @@ class DeploymentTest {
         load.event("an upgrade during which a host loses its power", this::upgrade);
 
         load.check();
+    }
+
+    private void mistakes() {
+        assertThat(load.refusal("spirula remove-host h3.example.com")).contains("has no host");
+        assertThat(load.refusal("spirula add-gateway h1 --port 7480 --ssl-certificate /etc/ceph/none.pem"))
+                .contains("none.pem");
+        assertThat(load.run("ceph config dump")).doesNotContain("none.pem");
+        lab.run(3, "mkdir /mnt/late; echo '/dev/late /mnt/late ext4 nofail 0 0' >> /etc/fstab")
+                .ok();
+        assertThat(load.refusal("spirula add-osd h3 /mnt/late")).contains("is not mounted");
+        lab.run(3, "sed -i /late/d /etc/fstab").ok();
     }
 
     private void floatingAddress() {
@@ -111,6 +123,13 @@ class DeploymentTest {
 
     private void movedDisk(String disk) {
         lab.install(4, disk);
+        lab.run(2, "systemctl stop spirula").ok();
+        lab.run(4, "hostname h2").ok();
+        load.awaitHealth("OSD_HOST_DOWN");
+        assertThat(load.refusal("spirula add-host 10.99.0.4")).contains("there is a host h2 already");
+        lab.run(4, "hostname h4").ok();
+        lab.run(2, "systemctl start spirula").ok();
+        load.awaitHealth("HEALTH_OK");
         load.run("spirula add-host 10.99.0.4");
         assertThat(load.refusal("spirula activate h4")).contains("osd.1, which is up on another host");
         lab.run(2, "systemctl stop spirula && umount " + disk + " && systemctl start spirula")

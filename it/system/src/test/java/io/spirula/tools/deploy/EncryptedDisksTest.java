@@ -105,7 +105,10 @@ class EncryptedDisksTest {
     }
 
     private static void encrypt(Guest guest) throws IOException {
-        guest.ok("mkfs.ext4 -q -L other /dev/loop4");
+        guest.ok("mkdir /run/osd; touch /run/osd/done; mkfs.ext4 -q -L spirula-osd -U " + OSD
+                + " -d /run/osd /dev/loop4");
+        assertThat(guest.ask("check /dev/loop4 osd")).isEqualTo(OSD + "\nused\nok");
+        guest.ok("mkfs.ext4 -q -F -L other /dev/loop4");
         assertThat(guest.ask("encrypt /dev/loop4 osd " + OSD + " " + KEY)).contains("/dev/loop4 has data");
         assertThat(guest.ask("check /dev/loop0 luks-osd")).isEqualTo("ok");
         guest.ok("printf '#!/bin/sh\\nexit 1\\n' > /run/bin/dd; chmod +x /run/bin/dd");
@@ -126,6 +129,8 @@ class EncryptedDisksTest {
                     echo marker 1<> /dev/mapper/spirula-block-%s'""".formatted(BLOCK));
         assertThat(guest.ask("check /dev/loop0 luks-osd")).isEqualTo(OSD + "\nused\nok");
         assertThat(guest.ask("check /dev/loop0 osd")).contains("has data");
+        assertThat(guest.ask("prepare /dev/mapper/spirula-block-" + BLOCK + " osd"))
+                .contains("belongs to the user ceph");
         assertThat(guest.ask("find"))
                 .contains("luks-osd " + OSD + " /dev/loop0", "luks-block " + BLOCK + " /dev/loop1");
     }
@@ -136,6 +141,7 @@ class EncryptedDisksTest {
                 .hasLineCount(1)
                 .endsWith("disk4");
         assertThat(guest.ask("unlock osd-" + OSD + " " + KEY.replace('c', 'd'))).doesNotEndWith("ok");
+        assertThat(guest.ask("unlock osd-" + BLOCK + " " + KEY)).contains("has not been prepared as such a volume");
         for (String volume : VOLUMES) {
             assertThat(guest.ask("unlock " + volume + " " + KEY)).isEqualTo("ok");
         }

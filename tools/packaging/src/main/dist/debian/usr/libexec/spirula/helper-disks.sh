@@ -2,7 +2,7 @@
 # The helper's requests for disks. A ROLE is osd, block (a raw disk) or db. A VOLUME is ROLE-UUID.
 #
 #   check PATH KIND             fails unless a place is empty or prepared as this KIND: ROLE, luks-ROLE or
-#                               directory-ROLE. Of an encrypted disk, prints the uuid, and 'used' if it is complete
+#                               directory-ROLE. Prints the uuids of its volume or its OSDs, and 'used' if it has data
 #   own DIRECTORY ROLE          creates a directory for the user ceph
 #   prepare DISK ROLE           formats and mounts a disk, or partitions it; prints its uuid and the resulting path
 #   encrypt DISK ROLE UUID KEY  makes a disk a LUKS2 volume, and unlocks it; prints the resulting path
@@ -26,6 +26,12 @@ resolve_disk() {
   require "$path_pattern" "$1"
   readlink -e "$1" | grep -xE '/dev/(mapper/)?[^/]+' | grep -v '^/dev/\(shm\|mqueue\)$' || fail "there is no disk $1"
 }
+
+# names DISK: lists the top of a file system without mounting it.
+names() { debugfs -R 'ls -p /' "$1" 2> /dev/null; }
+
+# Prints the uuids in its input, and 'used' if there is one.
+used() { if grep -oE "$uuid_pattern"; then echo used; fi; }
 
 require_empty() {
   if [ -n "$(wipefs --no-act --parsable "$1")" ] || [ "$(lsblk --noheadings --output NAME "$1" | wc -l)" != 1 ]; then
@@ -62,11 +68,14 @@ check_directory() {
 check() {
   require '(luks-|directory-)?(osd|block|db)' "$2"
   if [ "${2%-*}" = directory ]; then
-    check_directory "$1" "${2#*-}" > /dev/null
+    directory=$(check_directory "$1" "${2#*-}")
+    if [ "$2" = directory-osd ] && [ -e "$directory/done" ]; then head -c 36 "$directory/osd_uuid" | used; fi
     return
   fi
   disk=$(resolve_disk "$1")
   [ -b "$disk" ] || fail "there is no disk $1"
+  # Root must not parse a file system whose blocks the caller could write.
+  [ "$(stat -c %U "$disk")" != ceph ] || fail "$1 belongs to the user ceph, as the data of a raw OSD does: give a whole disk"
   case $2 in
     luks-*)
       command -v cryptsetup > /dev/null || fail "--dmcrypt needs the package cryptsetup-bin"
@@ -80,9 +89,22 @@ check() {
       lsblk --nodeps --noheadings --output TYPE "$disk" | grep -qxE ' *(disk|loop) *' ||
         fail "--raw needs a whole disk, and $1 is none"
       command -v sfdisk > /dev/null || fail "--raw needs the package fdisk"
-      [ -n "$(partition_uuid "$disk")" ] || require_empty "$disk"
+      uuid=$(partition_uuid "$disk")
+      if [ -z "$uuid" ]; then
+        require_empty "$disk"
+      elif ! cmp -s -n 4096 -i 1MiB:0 "$disk" /dev/zero; then
+        echo "$uuid" | used
+      fi
       ;;
-    *) [ "$(label "$disk")" = "spirula-$2" ] || require_empty "$disk" ;;
+    *)
+      if [ "$(label "$disk")" != "spirula-$2" ]; then
+        require_empty "$disk"
+      elif [ "$2" = osd ]; then
+        if names "$disk" | grep -q /done/; then fs_uuid "$disk" | used; fi
+      elif ! findmnt --source "$disk" > /dev/null; then # A mounted one is in use here, even if its OSDs have gone.
+        names "$disk" | used
+      fi
+      ;;
   esac
 }
 
@@ -104,7 +126,7 @@ own() {
 
 prepare() {
   require 'osd|block|db' "$2"
-  check "$1" "$2"
+  check "$1" "$2" > /dev/null
   if [ "$2" = block ]; then partition "$disk"; else format "$disk" "$2"; fi
 }
 
@@ -217,7 +239,7 @@ describe_disk() {
     spirula-osd | spirula-luks-osd | spirula-luks-block | spirula-luks-db) echo "${name#spirula-} $(fs_uuid "$1") $1" ;;
     spirula-db)
       mounted=$(findmnt --noheadings --first-only --output TARGET --source "$1") || true
-      if [ -n "$mounted" ]; then ls "$mounted"; else debugfs -R 'ls -p /' "$1" 2> /dev/null; fi | databases "$1"
+      if [ -n "$mounted" ]; then ls "$mounted"; else names "$1"; fi | databases "$1"
       ;;
     '')
       [ "$(lsblk --nodeps --noheadings --output TYPE "$1")" != part ] || return 0

@@ -33,6 +33,11 @@ case " 127.0.0.1 ::1 $own " in
   *" $address "*) ;;
   *) [ -z "$own" ] || fail "it does not have the address $address, so daemons can't listen there: give one of $own" ;;
 esac
+for osd in $(systemctl list-units --state active,activating --plain --no-legend 'ceph-osd@*' | sed 's/.*@\([^.]*\)\.service.*/\1/'); do
+  if ! [ -e "$home/osd/ceph-$osd/whoami" ] || ! [ -e "$home/osd/ceph-$osd/keyring" ]; then
+    fail "a server would not find osd.$osd: make $home/osd/ceph-$osd a link to its directory, and put its keyring there"
+  fi
+done
 if [ "$1" = probe ]; then
   echo "$name"
   readlink /usr/lib/spirula-releases/current || fail "its package is not completely installed: install it again"

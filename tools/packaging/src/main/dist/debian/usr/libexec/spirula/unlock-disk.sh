@@ -16,8 +16,18 @@ fail() {
   exit 1
 }
 
+# A disk that has been away returns as another device.
+if [ -b "$mapped" ] && ! [ -b "$(cryptsetup status "spirula-$volume" | sed -n 's/^ *device: *//p')" ]; then
+  ! findmnt "$directory" > /dev/null || umount --lazy "$directory"
+  cryptsetup close "spirula-$volume" || fail "its disk has been away, and a program still has it open"
+fi
+
 if ! [ -b "$mapped" ]; then
   disk=$(findfs "UUID=$uuid" 2> /dev/null) || fail "no disk has this uuid"
+  # Root must not parse a file system whose blocks the user ceph could write.
+  if [ "$(blkid -p -s LABEL -o value "$disk")" != "spirula-luks-${volume%%-*}" ] || [ "$(stat -Lc %U "$disk")" = ceph ]; then
+    fail "$disk has not been prepared as such a volume"
+  fi
   if [ "${2-}" = - ]; then
     key=$(cat)
   else

@@ -1,4 +1,4 @@
-package io.spirula.mon.auth;
+package io.spirula.common.deployment;
 
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.ClockGuard;
@@ -24,8 +24,12 @@ public final class JoinKeyNames {
         return EntityName.client(PREFIX + expiry.getEpochSecond());
     }
 
+    public static boolean isOne(EntityName name) {
+        return name.type() == EntityType.CLIENT && ID.matcher(name.id()).matches();
+    }
+
     /** A time that lies too far ahead comes from a wrong clock, and counts as passed. */
-    static boolean hasExpired(EntityName name, Clock clock) {
+    public static boolean hasExpired(EntityName name, Clock clock) {
         Matcher id = ID.matcher(name.id());
         if (name.type() != EntityType.CLIENT || !id.matches()) {
             return false;
