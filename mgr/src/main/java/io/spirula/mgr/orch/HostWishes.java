@@ -124,7 +124,7 @@ record HostWishes(Inventory inventory) {
     private HostReport requireServing(String host) {
         HostReport report = requireOnline(host);
         refuseIf(
-                inventory.state().maintenances().containsKey(host),
+                inventory.state().isInMaintenance(host),
                 Errno.EBUSY,
                 host + " is in maintenance: run 'spirula maintenance exit " + host + "' first");
         refuseIf(

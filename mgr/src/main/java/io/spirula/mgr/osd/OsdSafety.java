@@ -13,11 +13,14 @@ import java.util.TreeSet;
 
 /** The answers of {@link OsdSafetyCommands}, for the manager's own decisions. */
 public record OsdSafety(OsdMap map, PgMap pgMap) {
-    /** Returns whether all PGs are complete without an OSD. Ceph: {@code osd safe-to-destroy}. */
+    /**
+     * Returns whether all PGs are complete without an OSD. Unlike {@code osd safe-to-destroy}, it accepts PGs that have
+     * all copies in other places than CRUSH wants, which may last for ever.
+     */
     public boolean isDrained(int osd) {
         return !map.isUp(osd) && map.osd(osd).info().upFrom() == 0
                 || pgMap.count(state -> state == 0) == 0
-                        && OsdSafetyCommands.sorted(new TreeSet<>(List.of(osd)), map, pgMap, "")
+                        && OsdSafetyCommands.sorted(new TreeSet<>(List.of(osd)), map, pgMap, PgState.REMAPPED, "")
                                 .areAllSafe();
     }
 

@@ -128,17 +128,18 @@ public record OsdSafetyCommands(ClusterView cluster, LocalMonitorClient monitor,
      * @throws CommandException if a string is not an OSD id, or with EAGAIN if the state of a PG is unknown
      */
     public SafeToDestroyReport verdict(List<String> ids) {
-        return sorted(osds(ids), cluster.osdMap(), pgMap, "");
+        return sorted(osds(ids), cluster.osdMap(), pgMap, 0, "");
     }
 
-    static SafeToDestroyReport sorted(TreeSet<Integer> osds, OsdMap map, PgMap pgMap, String advice) {
+    /** @param harmless further states that a clean PG may have */
+    static SafeToDestroyReport sorted(TreeSet<Integer> osds, OsdMap map, PgMap pgMap, long harmless, String advice) {
         long unknown = pgMap.count(state -> state == 0);
         refuseIf(unknown > 0, Errno.EAGAIN, unknown + " pgs have unknown state; cannot draw any conclusions" + advice);
         SafeToDestroyReport sorted =
                 new SafeToDestroyReport(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), 0);
         int mappedPgs = 0;
         // A large cluster always scrubs some PGs, or trims their snapshots.
-        long routine = PgState.SCRUBBING | PgState.DEEP_SCRUB | PgState.SNAPTRIM | PgState.SNAPTRIM_WAIT;
+        long routine = harmless | PgState.SCRUBBING | PgState.DEEP_SCRUB | PgState.SNAPTRIM | PgState.SNAPTRIM_WAIT;
         boolean allClean = pgMap.count(state -> (state & ~routine) != (PgState.ACTIVE | PgState.CLEAN)) == 0
                 && PgsAtRisk.of(unmapped(osds, pgMap), map, pgMap).isEmpty(); // The reports may be outdated.
         for (int osd : osds) {
@@ -207,7 +208,7 @@ public record OsdSafetyCommands(ClusterView cluster, LocalMonitorClient monitor,
         if (!call.flag("force") && !call.flag("yes_i_really_mean_it")) {
             String advice = "\nYou can proceed by passing --force, but be warned that this will likely"
                     + " mean real, permanent data loss." + remark(risk);
-            requireSafe(sorted(new TreeSet<>(List.of(osd)), map, pgMap, advice), advice);
+            requireSafe(sorted(new TreeSet<>(List.of(osd)), map, pgMap, 0, advice), advice);
         }
         refuseIf(map.isUp(osd), Errno.EBUSY, "osd." + osd + " is not `down`.");
         monitor.stageCommand(

@@ -13,6 +13,7 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -180,6 +181,15 @@ record Deployment(RadosCommandClient cluster, PrintStream out, boolean isDryRun)
                     .map(name -> "mon." + name + " has yet to join")
                     .orElse(null);
         });
+    }
+
+    /** Waits until a host's server has sent a newer report than this one, or counts as offline. */
+    void awaitNextReport(Overview.Host last) {
+        new Deployment(cluster, out, false)
+                .await(
+                        last.name() + " has reported",
+                        START,
+                        () -> Objects.equals(last.report(), host(last.name()).report()) ? "" : null);
     }
 
     private static void pause() {

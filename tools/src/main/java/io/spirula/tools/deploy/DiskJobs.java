@@ -151,9 +151,10 @@ record DiskJobs(Deployment deployment) {
                     () -> deployment.overview().resizes().contains(old) ? "it has not reported its size" : null);
             deployment
                     .out()
-                    .println("osd." + old
-                            + " is being refilled: 'ceph -s' shows the progress. The old disk keeps its store,"
-                            + " which may have the keys of S3 users: erase it when all PGs are active+clean.");
+                    .println(
+                            "osd." + old
+                                    + " is being refilled: 'ceph -s' shows the progress. If the old disk is another one,"
+                                    + " it keeps its store, which may have the keys of S3 users: erase it when all PGs are active+clean.");
         } else if (before.map().exists(old)) {
             deployment.out().println("osd." + added + " takes the place of osd." + old);
             awaitRemoval(before, old);

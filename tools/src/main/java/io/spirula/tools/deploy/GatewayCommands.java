@@ -5,6 +5,7 @@ import io.spirula.mgr.plan.HostRecord;
 import io.spirula.mgr.plan.HostReport;
 import io.spirula.mgr.plan.Overview;
 import io.spirula.rgw.daemon.FrontendEndpoint;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -78,6 +79,7 @@ record GatewayCommands(Deployment deployment) {
                         .allMatch(port -> gateway.path("endpoints")
                                 .valueStream()
                                 .anyMatch(url -> url.asText().endsWith(port)));
+        List<String> failures = new ArrayList<>();
         deployment.await("the gateway of " + name + " serves", Deployment.START, () -> {
             Overview.Host host = deployment.host(name);
             if (host.report() == null || host.record().restarts().containsKey("rgw." + name)) {
@@ -85,8 +87,8 @@ record GatewayCommands(Deployment deployment) {
             }
             String failure = host.report().daemons().getOrDefault("rgw." + name, "");
             if (frontend.option() != null && !failure.matches("|it is starting")) {
-                before.ifPresent(former -> restore(former, central));
-                throw new DeployException(name + ": " + failure + "\nThe gateway keeps its former settings.");
+                failures.add(failure);
+                return null;
             }
             String problem = HostJobs.problemOf(host, "rgw.");
             return problem != null
@@ -95,6 +97,10 @@ record GatewayCommands(Deployment deployment) {
                             ? null
                             : "it does not listen there yet: see its log if this lasts";
         });
+        if (!failures.isEmpty()) {
+            before.ifPresent(former -> restore(former, central));
+            throw new DeployException(name + ": " + failures.getFirst() + "\nThe gateway keeps its former settings.");
+        }
         if (!deployment.isDryRun()) {
             forget(gateways(name).filter(serves.negate()));
             gateways(name)

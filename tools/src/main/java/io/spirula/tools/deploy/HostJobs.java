@@ -4,7 +4,6 @@ import io.spirula.common.types.Errno;
 import io.spirula.host.disk.DiskContents;
 import io.spirula.host.disk.DiskDirectory;
 import io.spirula.mgr.plan.HostRecord;
-import io.spirula.mgr.plan.HostReport;
 import io.spirula.mgr.plan.Overview;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,6 +13,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -88,8 +88,10 @@ record HostJobs(Deployment deployment) {
                 Overview.Host host = deployment.host(name);
                 return host.maintenance() == null
                         ? null
-                        : "running: " + host.running() + " of "
-                                + host.maintenance().daemons();
+                        : host.maintenance().daemons().stream()
+                                .filter(daemon -> !host.running().contains(daemon))
+                                .map(daemon -> daemon + ": " + problemOf(host, daemon))
+                                .collect(Collectors.joining("; "));
             });
         } catch (DeployException e) {
             throw new DeployException(e.getMessage()
@@ -140,17 +142,21 @@ record HostJobs(Deployment deployment) {
 
     /** @param conf the ceph.conf in use, which may be on a disk of this host's server */
     void setAddresses(Map<String, String> addresses, boolean interruptsClients, Path conf) {
+        boolean isInterrupted = false;
         try {
             deployment.overview();
         } catch (DeployException e) {
             if (!announce(addresses, conf, e)) {
                 return;
             }
+            isInterrupted = true;
         }
+        // While monitors are still away, the gate would refuse each host.
+        boolean isForced = interruptsClients || isInterrupted;
         addresses.forEach((name, address) -> {
             awaitReport(name, address);
-            deployment.tell(deployment.order(
-                    "orch host set-addr", "hostname", name, "addr", address, "force", interruptsClients));
+            deployment.tell(
+                    deployment.order("orch host set-addr", "hostname", name, "addr", address, "force", isForced));
             deployment.await(name + " serves at " + address, Deployment.START, () -> {
                 Overview.Host host = deployment.host(name);
                 if (host.report() == null || !host.report().address().equals(address)) {
@@ -173,14 +179,12 @@ record HostJobs(Deployment deployment) {
 
     /** Waits for a host's next report if the last one may be from before it got an address. */
     private void awaitReport(String name, String address) {
-        HostReport last =
-                deployment.overview().host(name).map(Overview.Host::report).orElse(null);
-        if (last != null && !last.addresses().contains(address)) {
-            deployment.await(
-                    name + " has reported",
-                    Deployment.START,
-                    () -> last.equals(deployment.host(name).report()) ? "it is silent" : null);
-        }
+        deployment
+                .overview()
+                .host(name)
+                .filter(host ->
+                        host.report() != null && !host.report().addresses().contains(address))
+                .ifPresent(deployment::awaitNextReport);
     }
 
     /** Tells this host's server where to find the monitors. Returns false if this host lacks the key for more. */
@@ -191,6 +195,9 @@ record HostJobs(Deployment deployment) {
                 .findFirst()
                 .orElseThrow(() -> failure);
         boolean hasKey = !disk.isHome() || disk.hasMonitor();
+        deployment
+                .out()
+                .println("the monitors do not answer: run this command on the other hosts, too, while it waits");
         deployment.await("the monitors answer", Deployment.START, () -> {
             try {
                 disk.announce(addresses);

@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -129,7 +130,11 @@ record HostSetup(Deployment deployment, String wrappingKey) {
         if (!HostNetwork.isOwn(address)) {
             throw new DeployException("this host does not have the address " + address);
         }
-        start(probe(address).name, address, "");
+        String name = probe(address).name;
+        start(name, address, "");
+        if (!deployment.isDryRun()) {
+            deployment.out().println("the cluster runs, and 'spirula add-osd " + name + " DISK' gives it a disk");
+        }
     }
 
     /**
@@ -138,11 +143,11 @@ record HostSetup(Deployment deployment, String wrappingKey) {
      * @param interruptsClients whether separate daemons stop even if clients have to wait for the server
      */
     void add(String address, boolean wantsMonitor, boolean interruptsClients) {
-        Overview overview = deployment.completeOverview();
-        String name = overview.hosts().stream()
-                .filter(host -> host.report() != null && host.report().address().equals(address))
+        // A report outlasts its server for some seconds.
+        serverAt(deployment.completeOverview(), address).ifPresent(deployment::awaitNextReport);
+        Overview overview = deployment.overview();
+        String name = serverAt(overview, address)
                 .map(Overview.Host::name)
-                .findFirst()
                 .orElseGet(() -> join(overview, address, interruptsClients));
         if (!deployment.isDryRun()) {
             if (wantsMonitor) {
@@ -151,6 +156,12 @@ record HostSetup(Deployment deployment, String wrappingKey) {
             deployment.cluster().run("config-key rm", Map.of("key", Deployment.SEPARATE_HOSTS + name));
         }
         deployment.awaitMonitors();
+    }
+
+    private static Optional<Overview.Host> serverAt(Overview overview, String address) {
+        return overview.hosts().stream()
+                .filter(host -> host.report() != null && host.report().address().equals(address))
+                .findFirst();
     }
 
     private String join(Overview overview, String address, boolean interruptsClients) {

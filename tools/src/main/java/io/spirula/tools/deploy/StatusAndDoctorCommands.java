@@ -111,7 +111,7 @@ record StatusAndDoctorCommands(Deployment deployment, PrintStream out) {
         }
         Map<String, Object> arguments =
                 only == null ? Map.of("format", "plain") : Map.of("format", "plain", "hostname", List.of(only));
-        out.print(deployment.ask("orch device ls", arguments).asText());
+        out.println(deployment.ask("orch device ls", arguments).asText().stripTrailing());
         hosts.stream()
                 .filter(host ->
                         host.report() == null || !host.report().abilities().hasHelper())

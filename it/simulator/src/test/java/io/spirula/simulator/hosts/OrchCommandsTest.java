@@ -354,4 +354,20 @@ class OrchCommandsTest {
         accept("orch host maintenance exit", "hostname", "d", "offline", true, "force", true);
         assertThat(site.state().map().osd(3).has(OsdState.NOOUT)).isFalse();
     }
+
+    @Test
+    void aLostHostIsRemovedAlthoughCrushFindsTooFewPlacesForCompletePgs() {
+        grow(4);
+        site.servers.getLast().kill();
+        pass(60);
+        accept("osd out", "ids", List.of("3"));
+        pass(20);
+        site.await("the copies are back", site::isClean);
+        accept("osd crush reweight", "name", "osd.2", "weight", 0.0);
+        pass(30);
+        assertThat(ask("pg stat").toString()).contains("active+clean+remapped");
+
+        accept("orch host rm", "hostname", "d", "offline", true);
+        site.await("d is gone", () -> site.state().host("d").state() == HostRecord.State.GONE);
+    }
 }

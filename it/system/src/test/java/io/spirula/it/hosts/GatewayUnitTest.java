@@ -37,7 +37,8 @@ class GatewayUnitTest {
             // A host of release 0.1 has no user ceph-rgw.
             lab.run(1, "systemctl stop ceph-radosgw@rgw.h1 && userdel ceph-rgw && chown ceph /etc/ceph/*.rgw.*")
                     .ok();
-            lab.run(1, "dpkg --install /root/spirula.deb").ok();
+            lab.run(1, "dpkg --install /root/spirula.deb && systemctl start ceph-radosgw@rgw.h1")
+                    .ok();
             assertThat(userOfGateway(lab)).isEqualTo("ceph");
             assertThat(lab.run(1, "spirula doctor").out())
                     .contains("runs as the user ceph")
