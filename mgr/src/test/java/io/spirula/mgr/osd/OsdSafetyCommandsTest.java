@@ -89,6 +89,6 @@ class OsdSafetyCommandsTest {
     }
 
     private OsdSafetyCommands.SafeToDestroyReport verdict(Integer... osds) {
-        return OsdSafetyCommands.sorted(new TreeSet<>(List.of(osds)), map, pgMap, "");
+        return OsdSafetyCommands.sorted(new TreeSet<>(List.of(osds)), map, pgMap, 0, "");
     }
 }
