@@ -12,11 +12,15 @@ record MonitorJob(Inventory inventory) {
     private static final Duration TURN = Duration.ofMinutes(2);
     private static final Duration BEFORE_NEXT_TURN = Duration.ofMinutes(10);
 
+    /** The reason for passing over a host whose server does not run. */
+    private static final String AWAY = "away";
+
     List<ClusterCommand> next(Waits waits) {
         ClusterState state = inventory.state();
         List<ClusterCommand> commands = new ArrayList<>();
         state.records().keySet().stream()
-                .filter(key -> key.startsWith(MonitorPlan.PASSED_OVER) && waits.hasLasted(key, BEFORE_NEXT_TURN))
+                .filter(key -> key.startsWith(MonitorPlan.PASSED_OVER)
+                        && (hasReturned(key) || waits.hasLasted(key, BEFORE_NEXT_TURN)))
                 .forEach(key -> commands.add(ClusterCommand.removeRecord(key)));
         MonitorPlan plan = MonitorPlan.of(state);
         // The gate has counted the present monitors for those that are about to stop.
@@ -28,10 +32,9 @@ record MonitorJob(Inventory inventory) {
                 .filter(name ->
                         isCalm && state.hostOfMonitor(name).filter(gate::stops).isEmpty())
                 .orElse("");
-        if (!turn.isEmpty()
-                && (waits.hasLasted("turn of " + turn, TURN)
-                        || state.host(turn).hasHome() && inventory.isOffline(turn))) {
-            commands.add(ClusterCommand.putRecord(MonitorPlan.PASSED_OVER + turn, true));
+        boolean isAway = state.host(turn).hasHome() && inventory.isOffline(turn);
+        if (!turn.isEmpty() && (isAway || waits.hasLasted("turn of " + turn, TURN))) {
+            commands.add(ClusterCommand.putRecord(MonitorPlan.PASSED_OVER + turn, isAway ? AWAY : "failed"));
         } else if (!turn.equals(state.records().getOrDefault(MonitorPlan.TURN, ""))) {
             commands.add(
                     turn.isEmpty()
@@ -39,5 +42,12 @@ record MonitorJob(Inventory inventory) {
                             : ClusterCommand.putRecord(MonitorPlan.TURN, turn));
         }
         return commands;
+    }
+
+    private boolean hasReturned(String record) {
+        return AWAY.equals(inventory.state().records().get(record))
+                && inventory
+                        .report(record.substring(MonitorPlan.PASSED_OVER.length()))
+                        .isPresent();
     }
 }

@@ -305,7 +305,11 @@ record OrchListings(
         if (turn != null) {
             left.add(turn.host());
         }
-        int hosts = overview.hosts().size();
+        long done = overview.hosts().stream()
+                .filter(host -> !left.contains(host.name()))
+                .filter(host -> target.map(HostReport.Release::version)
+                        .equals(Optional.of(host.record().version())))
+                .count();
         return CommandOutputFormats.indented(Json.object()
                 .put("target_image", target.map(HostReport.Release::version).orElse(null))
                 .put("in_progress", target.isPresent())
@@ -313,7 +317,7 @@ record OrchListings(
                 .put("services_complete", List.of())
                 .put(
                         "progress",
-                        target.map(_ -> (hosts - left.size()) + "/" + hosts + " hosts upgraded")
+                        target.map(_ -> done + "/" + overview.hosts().size() + " hosts upgraded")
                                 .orElse(null))
                 .put(
                         "message",

@@ -370,4 +370,17 @@ class OrchCommandsTest {
         accept("orch host rm", "hostname", "d", "offline", true);
         site.await("d is gone", () -> site.state().host("d").state() == HostRecord.State.GONE);
     }
+
+    @Test
+    void aHostThatWasAwayAtItsTurnGetsAMonitorAsSoonAsItIsBack() {
+        grow(3);
+        site.servers.getLast().kill();
+        pass(60);
+        accept("mon rm", "name", "c");
+        pass(30);
+        site.servers.getLast().start();
+        pass(120);
+
+        assertThat(site.state().quorum()).contains("c");
+    }
 }

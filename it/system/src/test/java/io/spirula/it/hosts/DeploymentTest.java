@@ -132,7 +132,7 @@ class DeploymentTest {
         load.awaitHealth("HEALTH_OK");
         load.run("spirula add-host 10.99.0.4");
         assertThat(load.refusal("spirula activate h4")).contains("osd.1, which is up on another host");
-        lab.run(2, "systemctl stop spirula && umount " + disk + " && systemctl start spirula")
+        lab.run(2, "systemctl stop spirula && umount /var/lib/ceph-disks/* && systemctl start spirula")
                 .ok();
         Await.that(
                 "osd.1 is down", CheckedLoad.PATIENCE, () -> entryOf("osd.1"), entry -> entry.startsWith("osd.1 down"));

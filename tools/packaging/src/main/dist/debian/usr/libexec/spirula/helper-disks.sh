@@ -197,10 +197,10 @@ encrypt() {
 
 unlock() {
   require "(osd|block|db)-$uuid_pattern" "$1"
+  printf %s "$2" | flock "/run/spirula-$1.lock" "$here/unlock-disk.sh" "$1" -
   # The names in this directory tell an operator which volumes to unlock from a backup.
   install -d -m 700 /etc/ceph/dmcrypt
   touch "/etc/ceph/dmcrypt/$1"
-  printf %s "$2" | flock "/etc/ceph/dmcrypt/$1" "$here/unlock-disk.sh" "$1" -
 }
 
 # A failed disk may never become idle.
