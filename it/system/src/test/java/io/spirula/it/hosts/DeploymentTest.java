@@ -165,7 +165,7 @@ class DeploymentTest {
         load.awaitWrites();
 
         lab.lab("start", "3").ok();
-        load.awaitHealth("HEALTH_OK");
+        load.awaitHealth("HEALTH_WARN the upgrade does not go on by itself\n");
         assertThat(load.run(UPGRADE)).contains("all hosts have version 999");
     }
 
