@@ -69,13 +69,13 @@ record MaintenanceJob(Inventory inventory) {
         if (!isOffline) {
             return Order.of(host + " leaves maintenance", store(host, record.in(HostMaintenance.Phase.LEAVING)));
         }
+        if (inventory.isOffline(host)) {
+            return Order.of(host + " has left maintenance", end(host, record));
+        }
         // A server that runs may be stopping its daemons just now, which the gate knows only from the record.
         List<ClusterCommand> changes = clearFlag(host, record);
-        changes.add(
-                inventory.isOffline(host)
-                        ? ClusterCommand.removeRecord(HostMaintenance.RECORDS + host)
-                        : store(host, new HostMaintenance(HostMaintenance.Phase.LEAVING, false, record.daemons())));
-        return Order.of(host + (inventory.isOffline(host) ? " has left" : " leaves") + " maintenance", changes);
+        changes.add(store(host, new HostMaintenance(HostMaintenance.Phase.LEAVING, false, record.daemons())));
+        return Order.of(host + " leaves maintenance", changes);
     }
 
     /** Ends the maintenances of the hosts whose daemons are back. */
@@ -108,7 +108,7 @@ record MaintenanceJob(Inventory inventory) {
         return commands;
     }
 
-    /** A disk may have moved to another host meanwhile. Release 0.2 flags the host. */
+    /** Returns the commands that clear noout, also on disks that have moved away. Release 0.2 flags the host. */
     private List<ClusterCommand> clearFlag(String host, HostMaintenance record) {
         List<Integer> flagged = Stream.concat(
                         inventory.osdsOf(host).stream(),

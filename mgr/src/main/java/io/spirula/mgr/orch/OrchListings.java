@@ -72,7 +72,6 @@ record OrchListings(
                                 .put("paused", false)));
         listings.put("orch host ls", this::hosts);
         listings.put("orch ps", this::daemons);
-
         listings.put("orch osd rm status", this::removals);
         listings.put("orch upgrade status", (now, _) -> upgrade(now));
         listings.forEach((prefix, listing) -> commands.on(prefix, call -> listing.apply(inventoryFor(call), call)));

@@ -144,7 +144,7 @@ public final class OrchestratorModule implements ManagerModule {
         Futures.whenDone(outcome, (result, error) -> reply.accept(error == null ? result : refusal(error)));
     }
 
-    /** Lets servers examine their hosts, and waits for them. Returns a sentence about those that have not answered. */
+    /** Requests a new scan of some hosts, and waits for their reports. Returns a sentence naming the late hosts. */
     private CompletableFuture<String> rescan(List<String> hosts) {
         long deadline = reactor.clock().nanoTime() + SCAN.toNanos();
         return queue.submit(() -> carryOut(now -> new HostWishes(now).rescan(hosts), false))
