@@ -18,6 +18,7 @@ import io.spirula.mon.backup.MonStoreBackup;
 import io.spirula.mon.config.ConfigKeyService;
 import io.spirula.mon.mdsmap.FsMapRestorer;
 import io.spirula.mon.mgrmap.MgrmapService;
+import io.spirula.mon.monmap.MkfsStoreData;
 import io.spirula.mon.monmap.MonmapService;
 import io.spirula.mon.osd.OsdSecretStore;
 import io.spirula.mon.store.KeyValueStore;

@@ -49,6 +49,7 @@ import io.spirula.mon.mgrmap.MgrmapService;
 import io.spirula.mon.monitors.ElectionAdminCommands;
 import io.spirula.mon.monitors.MonAdminSocketCommands;
 import io.spirula.mon.monitors.QuorumCommands;
+import io.spirula.mon.monmap.MkfsStoreData;
 import io.spirula.mon.monmap.MonmapService;
 import io.spirula.mon.osdmap.OsdMessageHandler;
 import io.spirula.mon.osdmap.OsdmapService;

@@ -2,6 +2,7 @@ package io.spirula.mon.daemon;
 
 import io.spirula.common.env.Reactor;
 import io.spirula.common.types.EntityAddrs;
+import io.spirula.mon.monmap.MkfsStoreData;
 import io.spirula.mon.monmap.MonmapService;
 import io.spirula.mon.store.AsyncStoreCommitter;
 import java.time.Duration;

@@ -33,6 +33,7 @@ import io.spirula.common.store.MountCheck;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
+import io.spirula.mon.monmap.MkfsStoreData;
 import io.spirula.mon.quorum.MonState;
 import io.spirula.mon.store.EncryptedStore;
 import io.spirula.mon.store.KeyValueStore;

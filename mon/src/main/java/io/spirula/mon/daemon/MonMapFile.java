@@ -5,6 +5,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.maps.mon.MonMap;
+import io.spirula.mon.monmap.MkfsStoreData;
 import io.spirula.mon.monmap.MonmapService;
 import io.spirula.mon.paxos.PersistentPaxosState;
 import io.spirula.mon.quorum.StoreSync;

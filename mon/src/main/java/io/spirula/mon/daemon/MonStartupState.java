@@ -7,6 +7,7 @@ import io.spirula.common.config.Config;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.types.EntityAddrs;
+import io.spirula.mon.monmap.MkfsStoreData;
 import io.spirula.mon.quorum.SeedMonMap;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreFailure;

@@ -11,6 +11,7 @@ import io.spirula.common.types.Uuid;
 import io.spirula.mon.auth.AuthService;
 import io.spirula.mon.election.Elector;
 import io.spirula.mon.mdsmap.FsMapRestorer;
+import io.spirula.mon.monmap.MkfsStoreData;
 import io.spirula.mon.monmap.MonmapService;
 import io.spirula.mon.osdmap.OsdmapHistoryRebuilder;
 import io.spirula.mon.paxos.PersistentPaxosState;

@@ -1,6 +1,7 @@
 package io.spirula.mon.daemon;
 
 import io.spirula.common.maps.mon.MonMap;
+import io.spirula.mon.monmap.MkfsStoreData;
 import io.spirula.mon.monmap.MonmapService;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.paxos.PersistentPaxosState;

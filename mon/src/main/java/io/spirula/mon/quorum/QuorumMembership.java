@@ -24,6 +24,7 @@ import io.spirula.mon.election.ElectionLogic;
 import io.spirula.mon.election.Elector;
 import io.spirula.mon.election.Electorate;
 import io.spirula.mon.election.PeerMonitorPinger;
+import io.spirula.mon.monmap.MkfsStoreData;
 import io.spirula.mon.monmap.MonmapService;
 import io.spirula.mon.paxos.PaxosDriver;
 import io.spirula.mon.paxos.PaxosSettings;
@@ -624,7 +625,8 @@ public final class QuorumMembership {
         extraProbePeers.clear();
         if (!hasEverJoined) {
             hasEverJoined = true;
-            committer.commit(new StoreTransaction().put(Elector.PREFIX, "joined", 1), () -> {});
+            // The committed map may not have this monitor yet. With that one, the next start would take it for removed.
+            committer.commit(MkfsStoreData.seen(monmap.map()).put(Elector.PREFIX, "joined", 1), () -> {});
         }
     }
 

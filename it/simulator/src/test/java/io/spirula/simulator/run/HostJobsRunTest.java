@@ -34,6 +34,12 @@ class HostJobsRunTest {
 
     @Test
     @Tag(Tier.Nightly.SEEDS)
+    void aNewMonitorThatCrashesInItsFirstQuorumDoesNotTakeItselfForRemoved() {
+        run(7014);
+    }
+
+    @Test
+    @Tag(Tier.Nightly.SEEDS)
     void furtherSeedsPassAndReachEveryJob() {
         Set<String> reached = new TreeSet<>();
         LongStream.rangeClosed(101, 130)

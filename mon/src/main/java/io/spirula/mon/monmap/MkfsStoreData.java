@@ -1,9 +1,8 @@
-package io.spirula.mon.daemon;
+package io.spirula.mon.monmap;
 
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.mon.MonMap;
-import io.spirula.mon.monmap.MonmapService;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreFailure;
 import io.spirula.mon.store.StoreFormat;
@@ -13,7 +12,7 @@ import io.spirula.mon.store.StoreTransaction;
  * The initial contents of a new monitor's store: the monitor map, to find the other monitors, and the keyring, to
  * authenticate with them. The monitor gets all other data from the quorum. Ceph: Monitor::mkfs.
  */
-final class MkfsStoreData {
+public final class MkfsStoreData {
     private static final String PREFIX = "mkfs";
     private static final String MONMAP = "monmap";
     private static final String KEYRING = "keyring";
@@ -25,12 +24,12 @@ final class MkfsStoreData {
      *
      * @param keyring the keys that a new cluster starts with, including {@code mon.}
      */
-    static StoreTransaction contents(MonMap map, Keyring keyring) {
+    public static StoreTransaction contents(MonMap map, Keyring keyring) {
         return StoreFormat.mark().append(seen(map)).append(keys(keyring));
     }
 
     /** Returns the transaction that stores the cluster's initial keyring. */
-    static StoreTransaction keys(Keyring keyring) {
+    public static StoreTransaction keys(Keyring keyring) {
         return new StoreTransaction().put(PREFIX, KEYRING, Bytes.of(keyring.print()));
     }
 
@@ -38,7 +37,7 @@ final class MkfsStoreData {
      * Returns the transaction that stores a monitor map outside of Paxos: the initial one, or a newer one from another
      * monitor.
      */
-    static StoreTransaction seen(MonMap map) {
+    public static StoreTransaction seen(MonMap map) {
         return new StoreTransaction().put(PREFIX, MONMAP, map.encoded());
     }
 
@@ -46,7 +45,7 @@ final class MkfsStoreData {
      * Returns the newest monitor map of a store: the committed one, the initial one, or the last one that came from
      * another monitor.
      */
-    static MonMap map(KeyValueStore store) {
+    public static MonMap map(KeyValueStore store) {
         MonMap committed = MonmapService.load(store);
         Bytes stored = store.get(PREFIX, MONMAP);
         MonMap made = stored == null ? null : MonMap.CODEC.fromBytes(stored);
@@ -61,7 +60,7 @@ final class MkfsStoreData {
         return made;
     }
 
-    static Keyring keyring(KeyValueStore store) {
+    public static Keyring keyring(KeyValueStore store) {
         Bytes stored = store.get(PREFIX, KEYRING);
         return stored == null ? Keyring.EMPTY : Keyring.parse(stored.utf8());
     }
