@@ -33,7 +33,6 @@
             <goals><goal>test-jar</goal></goals>
             <configuration>
               <includes>
-                <include>**/daemon/AbsentManager*.class</include>
                 <include>**/daemon/Fake*.class</include>
                 <include>**/daemon/TestMonitor*.class</include>
                 <include>**/daemon/*Fixture*.class</include>

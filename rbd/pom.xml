@@ -21,7 +21,6 @@
   <dependencies>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-librados</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-testing-rados</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.spirula</groupId><artifactId>spirula-mon</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
 

@@ -34,6 +34,19 @@ public final class ClusterAccess {
         return rados.latestOsdMap();
     }
 
+    /**
+     * Makes the client's operations fail with ENXIO while their PGs lack the OSDs to serve them. Only Spirula's OSDs
+     * refuse; upstream Ceph's let them wait. The client then also follows every OSD map.
+     */
+    public static void failFast(AsyncRados rados) {
+        rados.client.run(rados.client.objecter::failFast);
+    }
+
+    /** Returns false if no monitor has answered for longer than an election takes. Runs on the client's reactor. */
+    public static boolean hasQuorum(AsyncRados rados) {
+        return !rados.client.objecter.lacksQuorum();
+    }
+
     /** Returns the stripe width in bytes of an erasure-coded pool without overwrites, and 0 for any other pool. */
     public static int appendAlignment(IoCtx io) {
         return io.appendAlignment();

@@ -489,6 +489,12 @@ final class RadosClient
     public void sessionOpened(long number) {
         globalId = number;
         messenger.setSelf(new EntityId(EntityType.CLIENT, number));
+        objecter.setHasMonitor(true);
+    }
+
+    @Override
+    public void sessionLost(String reason) {
+        objecter.setHasMonitor(false);
     }
 
     @Override

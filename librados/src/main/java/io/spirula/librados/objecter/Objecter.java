@@ -45,6 +45,11 @@ public final class Objecter {
      */
     private static final Duration LAGGY = Duration.ofSeconds(10);
 
+    /** The time without a monitor that no election explains. */
+    private static final Duration WITHOUT_QUORUM = Duration.ofSeconds(12);
+
+    private static final Duration PATIENCE_WITHOUT_QUORUM = Duration.ofSeconds(1);
+
     private static final int FROM_REPLICAS = OsdOp.FLAG_BALANCE_READS | OsdOp.FLAG_LOCALIZE_READS;
 
     final Reactor reactor;
@@ -66,6 +71,10 @@ public final class Objecter {
     private boolean ticking;
     private boolean closed;
     private long lastMapRequestNanos;
+
+    private boolean failsFast;
+    private boolean hasMonitor = true;
+    private long monitorChangedNanos;
 
     /**
      * Creates an objecter, which has no OSD map before {@link #start}.
@@ -95,6 +104,28 @@ public final class Objecter {
      */
     public void locate(Supplier<Set<String>> buckets) {
         replicas.locate(buckets);
+    }
+
+    /** Makes operations fail with ENXIO in place of waiting for absent OSDs, and follows every OSD map. */
+    public void failFast() {
+        failsFast = true;
+        requestNewerMap();
+    }
+
+    /** Notes whether the client has a session with a monitor. Without one, no map will replace an absent OSD. */
+    public void setHasMonitor(boolean now) {
+        hasMonitor = now;
+        monitorChangedNanos = reactor.clock().nanoTime();
+    }
+
+    /** Returns whether no monitor has answered for longer than an election takes. */
+    public boolean lacksQuorum() {
+        return !hasMonitor && reactor.clock().nanoTime() - monitorChangedNanos > WITHOUT_QUORUM.toNanos();
+    }
+
+    private void failUnavailable(Operation op, String reason) {
+        inFlight.remove(op);
+        op.listener.failed(Errno.ENXIO, reason);
     }
 
     /** Requests the first OSD map. */
@@ -175,6 +206,9 @@ public final class Objecter {
         if (target.primary() == PgMappingAtEpoch.NO_PRIMARY) {
             op.session = null;
             requestNewerMap();
+            if (failsFast) {
+                failUnavailable(op, "no OSD of PG " + target.shard().pg() + " is up");
+            }
             return;
         }
         op.session = session(osdFor(op, target));
@@ -217,7 +251,11 @@ public final class Objecter {
                 op.tid,
                 target.shard(),
                 Objects.requireNonNull(placement).epoch(),
-                op.flags | OsdOp.FLAG_ONDISK | OsdOp.FLAG_KNOWN_REDIR | OsdOp.FLAG_SUPPORTSPOOLEIO,
+                op.flags
+                        | OsdOp.FLAG_ONDISK
+                        | OsdOp.FLAG_KNOWN_REDIR
+                        | OsdOp.FLAG_SUPPORTSPOOLEIO
+                        | (failsFast ? OsdOp.FLAG_FAIL_FAST : 0),
                 ReqId.NONE,
                 incarnation,
                 op.mtime,
@@ -255,6 +293,8 @@ public final class Objecter {
         } else if (reply.result() == -Errno.EAGAIN) {
             op.flags &= ~FROM_REPLICAS;
             resubmit(op);
+        } else if (reply.result() == -Errno.ENXIO && failsFast && op.target != null) {
+            failUnavailable(op, "PG " + op.target.shard().pg() + " has too few OSDs");
         } else {
             inFlight.remove(op);
             op.listener.answered(reply);
@@ -409,6 +449,7 @@ public final class Objecter {
     private boolean needsNewerMap(List<Operation> all) {
         return placement == null
                 || placement.wantsEveryMap()
+                || failsFast
                 || !mapWaiters.isEmpty()
                 || all.stream().anyMatch(op -> op.session == null && isInFlight(op));
     }
@@ -419,7 +460,7 @@ public final class Objecter {
         if (placement == null || placement.outdated != null) {
             maps.request(0, false);
         } else {
-            maps.request(placement.epoch() + 1, placement.wantsEveryMap());
+            maps.request(placement.epoch() + 1, placement.wantsEveryMap() || failsFast);
         }
     }
 
@@ -535,10 +576,13 @@ public final class Objecter {
         }
         long now = reactor.clock().nanoTime();
         boolean laggy = false;
+        boolean lacksQuorum = failsFast && lacksQuorum();
         for (Operation op : inFlight.inOrder()) {
             if (op.deadlineNanos - now <= 0 && inFlight.remove(op)) {
                 op.listener.failed(
                         Errno.ETIMEDOUT, "waited " + op.timeout.toMillis() / 1000.0 + " s for " + op.waitingFor());
+            } else if (lacksQuorum && now - op.sentNanos > PATIENCE_WITHOUT_QUORUM.toNanos() && isInFlight(op)) {
+                failUnavailable(op, "no monitor answers, and neither does the OSD");
             } else if (op.session == null) {
                 laggy = true;
             } else if (now - op.sentNanos > LAGGY.toNanos()) {

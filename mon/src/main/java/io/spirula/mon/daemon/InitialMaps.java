@@ -51,7 +51,8 @@ final class InitialMaps {
         int flags = OsdMapFlag.SORTBITWISE.mask()
                 | OsdMapFlag.RECOVERY_DELETES.mask()
                 | OsdMapFlag.PURGED_SNAPDIRS.mask()
-                | OsdMapFlag.PGLOG_HARDLIMIT.mask();
+                | OsdMapFlag.PGLOG_HARDLIMIT.mask()
+                | OsdMapFlag.READ_ONLY_PGS;
         OsdMap first = OsdMap.builder()
                 .fsid(fsid)
                 .epoch(1)

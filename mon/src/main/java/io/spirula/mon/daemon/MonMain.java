@@ -37,7 +37,6 @@ import io.spirula.mon.monmap.MkfsStoreData;
 import io.spirula.mon.quorum.MonState;
 import io.spirula.mon.store.EncryptedStore;
 import io.spirula.mon.store.KeyValueStore;
-import io.spirula.mon.store.MemoryKeyValueStore;
 import io.spirula.mon.store.RocksKeyValueStore;
 import io.spirula.mon.store.StoreFailure;
 import java.io.IOException;
@@ -259,7 +258,7 @@ public final class MonMain {
     public static void hostInMemory(
             DaemonOwner program,
             Config config,
-            MemoryKeyValueStore store,
+            KeyValueStore store,
             ManagerProvider managers,
             Consumer<Supplier<MonState>> started)
             throws InterruptedException {
@@ -292,7 +291,7 @@ public final class MonMain {
         if (store instanceof EncryptedStore encrypted) {
             metadata.putAll(encrypted.metadata());
         }
-        try (var _ = store instanceof MemoryKeyValueStore
+        try (var _ = store.diskUsage() == null
                 ? null
                 : ClockMarkFile.keep(Path.of(config.get(MON_DATA)), reactor.clockGuard(), config)) {
             MonDaemon.Env env = new MonDaemon.Env(

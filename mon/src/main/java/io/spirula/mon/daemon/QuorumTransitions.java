@@ -91,7 +91,7 @@ record QuorumTransitions(
     @Override
     public void storeReplaced() {
         auth.started(false);
-        proposals.load();
+        proposals.publishChanges();
         auth.started(true);
         manager.sendState();
     }

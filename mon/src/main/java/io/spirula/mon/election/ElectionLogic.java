@@ -42,6 +42,9 @@ public final class ElectionLogic {
         record Deferring(int to) implements VoteState {}
     }
 
+    /** Ceph's default timeout and lease. A candidate may have them, whatever this monitor has. */
+    private static final Duration USUAL_TIMEOUT = Duration.ofSeconds(5);
+
     private final Clock clock;
     private final Duration timeout;
     private final Duration lease;
@@ -193,10 +196,11 @@ public final class ElectionLogic {
 
     /**
      * Returns the effect that starts the election timer after this monitor has voted for another one. The timeout
-     * includes extra time for the winner's victory message to arrive.
+     * includes the winner's wait for earlier leases, and extra time for its victory message to arrive.
      */
     private ElectionEffect victoryTimeout() {
-        return new ElectionEffect.StartTimer(timeout.plus(Duration.ofSeconds(1)));
+        return new ElectionEffect.StartTimer(
+                Collections.max(List.of(timeout, lease, USUAL_TIMEOUT)).plusSeconds(1));
     }
 
     /**

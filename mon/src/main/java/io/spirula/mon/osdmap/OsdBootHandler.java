@@ -1,10 +1,12 @@
 package io.spirula.mon.osdmap;
 
+import io.spirula.common.admin.GatedFormat;
 import io.spirula.common.config.Config;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.OsdInfo;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapEntry;
+import io.spirula.common.maps.OsdMapFlag;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.maps.OsdXInfo;
 import io.spirula.common.message.osd.OsdBoot;
@@ -113,6 +115,10 @@ final class OsdBootHandler {
             return "it belongs to another cluster or number";
         } else if (session.addrs().isEmpty()) {
             return "it has no address";
+        } else if ((osdmap.pendingMap().flags() & OsdMapFlag.READ_ONLY_PGS) != 0
+                && DaemonMetadata.refusal(m.metadata()) == null
+                && DaemonMetadata.lacks(GatedFormat.READ_ONLY_PGS, m.metadata())) {
+            return "it runs release 0.2, and all other OSDs have been upgraded: upgrade it, too";
         }
         boolean known = row.uuid().isZero() || row.uuid().equals(superblock.osdFsid());
         return known

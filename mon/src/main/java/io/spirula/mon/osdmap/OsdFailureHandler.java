@@ -1,11 +1,13 @@
 package io.spirula.mon.osdmap;
 
+import io.spirula.common.admin.GatedFormat;
 import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
 import io.spirula.common.config.Config;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapEntry;
+import io.spirula.common.maps.OsdMapFlag;
 import io.spirula.common.maps.OsdMapIncremental;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.maps.OsdXInfo;
@@ -31,6 +33,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 
 /**
  * Marks OSDs down and out, as the classes of {@code mon.failure} decide. Ceph: OSDMonitor's prepare_failure,
@@ -212,6 +215,7 @@ final class OsdFailureHandler {
             hasCheckedReleases = true;
             markDownOldReleases();
         }
+        enableReadOnlyPgs();
         OsdFailureSettings settings = OsdFailureSettings.of(config);
         WallAndMonotonicTime now = WallAndMonotonicTime.of(clock);
         for (OsdBeaconTracker.MarkDownDecision v :
@@ -229,6 +233,22 @@ final class OsdFailureHandler {
         OsdMap map = osdmap.pendingMapForPeering();
         expire(map.blocklist(), OsdMapIncremental.Builder::unblock);
         expire(map.rangeBlocklist(), OsdMapIncremental.Builder::unblockRange);
+    }
+
+    /** Lets PGs below min_size serve reads, once all OSDs that are up or in have a release that expects that. */
+    private void enableReadOnlyPgs() {
+        OsdMap map = osdmap.map();
+        if ((map.flags() & OsdMapFlag.READ_ONLY_PGS) == 0
+                && osdmap.pendingMap().osds().equals(map.osds())
+                && IntStream.range(0, map.maxOsd())
+                        .filter(osd -> map.exists(osd)
+                                && !map.osd(osd).has(OsdState.DESTROYED)
+                                && (map.isUp(osd) || map.isIn(osd)))
+                        .noneMatch(
+                                osd -> DaemonMetadata.lacks(GatedFormat.READ_ONLY_PGS, osdmap.storedMetadata(osd)))) {
+            int flags = osdmap.pendingMap().flags();
+            osdmap.change(inc -> inc.newFlags(flags | OsdMapFlag.READ_ONLY_PGS));
+        }
     }
 
     /** Marks down the OSDs that a monitor of an earlier release has let boot, and that this one would refuse. */

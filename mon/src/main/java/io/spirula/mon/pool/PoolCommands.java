@@ -10,6 +10,7 @@ import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
 import io.spirula.common.config.Config;
+import io.spirula.common.deployment.LayoutRequest;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.balance.ReadBalanceScore;
 import io.spirula.common.maps.dump.ClusterMapJson;
@@ -76,7 +77,7 @@ public record PoolCommands(OsdmapService osdmap, MdsmapService mdsmap, Config co
                         + " followed by --yes-i-really-really-mean-it.");
         refuseIf(mdsmap.pending().usesPool(id), Errno.EBUSY, "pool '" + name + "' is in use by CephFS");
         refuseIf(
-                !config.get(MON_ALLOW_POOL_DELETE),
+                !config.get(MON_ALLOW_POOL_DELETE) && !LayoutRequest.hasEmptied(osdmap.pendingMap(), name),
                 Errno.EPERM,
                 "pool deletion is disabled; you must first set the mon_allow_pool_delete config option to true"
                         + " before you can destroy a pool");

@@ -1,6 +1,7 @@
 package io.spirula.mon.service;
 
 import io.spirula.common.admin.GatedFormat;
+import io.spirula.common.admin.ReportedCephVersion;
 import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
 import io.spirula.common.encoding.Bytes;
@@ -38,5 +39,11 @@ public final class DaemonMetadata {
         Map<String, Integer> counts = new TreeMap<>();
         metadata.forEach(m -> counts.merge(m.getOrDefault(property, "unknown"), 1, Integer::sum));
         return CommandOutputFormats.object(counts);
+    }
+
+    /** Returns whether a daemon has reported a release that cannot read a format. */
+    public static boolean lacks(GatedFormat format, Map<String, String> metadata) {
+        return metadata.containsKey(ReportedCephVersion.SPIRULA_VERSION_KEY)
+                && GatedFormat.levelIn(metadata) < format.level();
     }
 }

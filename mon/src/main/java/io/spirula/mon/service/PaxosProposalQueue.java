@@ -291,13 +291,7 @@ public final class PaxosProposalQueue implements PaxosDriver.Listener {
     @Override
     public void committed(long version) {
         committedNanos = reactor.clock().nanoTime();
-        List<PaxosService> changed = new ArrayList<>();
-        for (PaxosService service : services) {
-            if (service.refresh()) {
-                changed.add(service);
-            }
-        }
-        changed.forEach(PaxosService::afterCommit);
+        publishChanges();
         afterCommit.run();
         List<Runnable> tasks = inFlight;
         inFlight = new ArrayList<>();
@@ -325,8 +319,13 @@ public final class PaxosProposalQueue implements PaxosDriver.Listener {
         proposeIfPossible();
     }
 
-    /** Reads all services from the store, when the monitor starts or its store has been replaced. */
+    /** Reads all services from the store, when the monitor starts. */
     public void load() {
         services.forEach(PaxosService::refresh);
+    }
+
+    /** Reads all services again, and sends their subscribers what has changed, also through a copy of another store. */
+    public void publishChanges() {
+        services.stream().filter(PaxosService::refresh).toList().forEach(PaxosService::afterCommit);
     }
 }

@@ -15,6 +15,7 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -84,7 +85,7 @@ public final class RocksKeyValueStore implements KeyValueStore {
         }
         RocksKeyValueStore store = openWith(directory, false);
         try {
-            store.checkLog();
+            checkLog(store.db, store.where, store.mark.sequence());
             StoreFormat.check(store, directory.toString());
         } catch (StoreFailure e) {
             store.close();
@@ -183,10 +184,10 @@ public final class RocksKeyValueStore implements KeyValueStore {
                 "the store at '" + where + "' cannot be used: cannot write its WAL sync mark: " + e.getMessage(), e);
     }
 
-    private void checkLog() {
+    private static void checkLog(RocksDB db, String where, long synced) {
         long end = db.getLatestSequenceNumber();
-        if (end < mark.sequence()) {
-            throw damaged(where, "its log ends at change " + end + ", and " + mark.sequence() + " were durable", null);
+        if (end < synced) {
+            throw damaged(where, "its log ends at change " + end + ", and " + synced + " were durable", null);
         }
     }
 
@@ -235,18 +236,18 @@ public final class RocksKeyValueStore implements KeyValueStore {
 
     @Override
     public void scan(String prefix, String from, BiPredicate<String, Bytes> visitor) {
-        visit(key(prefix, from), prefix::equals, (same, name, value) -> visitor.test(name, value));
+        visit(db, where, key(prefix, from), prefix::equals, (same, name, value) -> visitor.test(name, value));
     }
 
     @Override
     public void scanAll(String fromPrefix, String fromKey, Visitor visitor) {
-        visit(key(fromPrefix, fromKey), prefix -> true, visitor);
+        visit(db, where, key(fromPrefix, fromKey), prefix -> true, visitor);
     }
 
     /**
      * Visits the keys from {@code start} on, until a key's prefix fails {@code wanted} or the visitor returns false.
      */
-    private void visit(byte[] start, Predicate<String> wanted, Visitor visitor) {
+    private static void visit(RocksDB db, String where, byte[] start, Predicate<String> wanted, Visitor visitor) {
         try (RocksIterator it = db.newIterator()) {
             for (it.seek(start); it.isValid(); it.next()) {
                 byte[] k = it.key();
@@ -295,6 +296,36 @@ public final class RocksKeyValueStore implements KeyValueStore {
         } catch (RocksDBException e) {
             throw failure(where, e);
         }
+    }
+
+    /**
+     * Returns a copy of a store, and changes no file.
+     *
+     * @throws StoreFailure if the store is missing or damaged
+     */
+    public static MemoryKeyValueStore copy(Path directory) {
+        RocksDB.loadLibrary();
+        String where = directory.toString();
+        String damage =
+                Optional.ofNullable(RocksManifestCheck.damage(directory)).orElseGet(() -> missingChanges(directory));
+        if (damage != null) {
+            throw damaged(where, damage, null);
+        }
+        MemoryKeyValueStore copy = new MemoryKeyValueStore();
+        try (Options options = new Options().setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords);
+                RocksDB db = RocksDB.openReadOnly(options, where)) {
+            checkLog(db, where, WalSyncMarker.read(directory));
+            visit(db, where, new byte[0], _ -> true, (prefix, name, value) -> {
+                copy.apply(new StoreTransaction().put(prefix, name, value));
+                return true;
+            });
+        } catch (RocksDBException e) {
+            throw failure(where, e);
+        } catch (IOException e) {
+            throw new StoreFailure("the store at '" + directory + "' cannot be read: " + e, e);
+        }
+        StoreFormat.check(copy, where);
+        return copy;
     }
 
     /** Reads a value without changing any file. Returns null also if the store cannot be read. */

@@ -25,6 +25,7 @@ class OldReleaseTest extends MetadataServersFixture<TestMonitor> {
 
     @Test
     void anOsdBootsOnlyAfterItsUpgrade() {
+        Map<String, String> current = mon.osdMetadata;
         mon.osdMetadata = OLD;
         mon.bootOsd(1);
         mon.bootOsd(1);
@@ -32,6 +33,13 @@ class OldReleaseTest extends MetadataServersFixture<TestMonitor> {
         assertThat(mon.daemon.osdmap().map().isUp(1)).isFalse();
 
         mon.osdMetadata = Map.of("spirula_version", "0.2.0");
+        mon.bootOsd(1);
+        mon.pass(Duration.ofSeconds(5));
+        assertThat(mon.daemon.osdmap().map().isUp(1))
+                .as("PGs may serve only reads")
+                .isFalse();
+
+        mon.osdMetadata = current;
         mon.bootOsd(1);
         mon.pass(Duration.ofSeconds(5));
         assertThat(mon.daemon.osdmap().map().isUp(1)).isTrue();

@@ -40,6 +40,7 @@ public final class PgWriteReplicator {
     private final PgBackend backend;
     private final DamagedReplicaObjects damaged;
     private final ReplicaMessageSequencer order;
+    private final ReadOnlySettler settler;
     private final ArrayDeque<CommitWaiter> durableWaiters = new ArrayDeque<>(0);
     private String waitingForSubops = "";
 
@@ -56,6 +57,7 @@ public final class PgWriteReplicator {
         this.listener = listener;
         this.deleted = deleted;
         damaged = new DamagedReplicaObjects(pg, storage);
+        settler = new ReadOnlySettler(pg, storage, tasks);
         order = new ReplicaMessageSequencer(pg, storage.store());
         queue = new InFlightWriteQueue(pg, storage, listener);
         ReplicaWriteApplier applied = new ReplicaWriteApplier(pg, storage, tasks, osd, order, damaged);
@@ -80,6 +82,7 @@ public final class PgWriteReplicator {
         durableWaiters.clear();
         damaged.reset();
         order.reset();
+        settler.reset();
     }
 
     /** Returns the version up to which all OSDs of the PG have committed the writes. */
@@ -117,10 +120,19 @@ public final class PgWriteReplicator {
         return waitingForSubops;
     }
 
-    /** Handles the primary's message that all OSDs of the PG have its writes up to a version on disk. */
+    public ReadOnlySettler settler() {
+        return settler;
+    }
+
+    /** Handles the message that the PG's writes up to a version have settled. */
     public void settled(OsdPgTrim message) {
         order.add(() -> {
-            if (pg.isOfThisInterval(message.epoch()) && !pg.isPrimary()) {
+            if (!pg.isOfThisInterval(message.epoch())) {
+                return;
+            }
+            if (pg.map().isReadOnly()) {
+                settler.received(message.trimTo());
+            } else if (!pg.isPrimary()) {
                 backend.settled(message.trimTo());
             }
         });

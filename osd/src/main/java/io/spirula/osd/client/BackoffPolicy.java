@@ -7,8 +7,8 @@ import static io.spirula.common.config.OsdConf.OSD_BACKOFF_ON_UNFOUND;
 import io.spirula.common.config.Config;
 
 /**
- * The cases in which the OSD sends a client a backoff instead of queueing its request. PGs that are down, incomplete or
- * below min_size always send backoffs.
+ * The cases in which the OSD sends a client a backoff instead of queueing its request. PGs that are down or incomplete
+ * always send backoffs, and so do read-only PGs for writes.
  *
  * @param onUnfound requests for an unfound object: osd_backoff_on_unfound
  * @param onDegraded requests that wait for the recovery of an object: osd_backoff_on_degraded

@@ -54,6 +54,10 @@ final class ClientOpExecutor {
     private final InFlightClientWrites writes;
     final ObjectHookInvoker hooks;
     private final ObjectEventLog events;
+
+    /** Takes the requests that have to wait until the PG has more members. */
+    private final Consumer<ClientOp> holdBack;
+
     private final LinkedHashSet<ClientOp> live = new LinkedHashSet<>();
     private long lastSequence;
     /** The continuations of the requests that wait for the renewal of the primary's read lease. */
@@ -65,7 +69,9 @@ final class ClientOpExecutor {
             PgTasks tasks,
             OsdServicesForClientOps osd,
             PgBackoffs backoffs,
-            PgClientOpQueue.PgComponents parts) {
+            PgClientOpQueue.PgComponents parts,
+            Consumer<ClientOp> holdBack) {
+        this.holdBack = holdBack;
         this.pg = pg;
         this.storage = storage;
         this.osd = osd;
@@ -128,6 +134,10 @@ final class ClientOpExecutor {
             op.done();
             return;
         }
+        if (pg.isReadOnly() && needsMoreMembers(op)) {
+            holdBack.accept(op);
+            return;
+        }
         if (traits.writes() && osd.map().has(OsdMapFlag.PAUSEWR)) {
             LOG.debug("{} accepts a write that its client sent before it saw the pausewr flag", pg.id());
         }
@@ -138,6 +148,19 @@ final class ClientOpExecutor {
         } else {
             restart(op);
         }
+    }
+
+    /**
+     * Returns whether a read-only PG cannot serve a request. Watchers cannot reconnect to it, so notifiers wait, too.
+     */
+    private boolean needsMoreMembers(ClientOp op) {
+        return op.traits().writeOrdered()
+                || op.message().ops().stream()
+                        .map(ObjectOp::op)
+                        .anyMatch(code -> code == OsdOpCode.NOTIFY || code == OsdOpCode.NOTIFY_ACK)
+                || parts.recovery()
+                        .verifier()
+                        .isUnprovable(op.traits().isPgOp() ? null : op.message().object());
     }
 
     /** Takes a request through its stages, from the first one. Called again after each wait without the lock. */
@@ -229,8 +252,11 @@ final class ClientOpExecutor {
             if (op.dropped) {
                 return;
             }
-            if (!pg.isActive()) {
+            if (!pg.isReadable()) {
                 waitForLease(op, () -> list(op));
+            } else if (!parts.writes().settler().isSettled(pg.lastUpdate())) {
+                op.releaseCost();
+                parts.writes().settler().settle(pg.lastUpdate(), () -> list(op));
             } else if (listing.examinedEnd().compareTo(confirmedEnd) > 0) {
                 op.releaseCost();
                 op.reached(ClientOp.Stage.DELAYED, "waiting for the comparison with other members");

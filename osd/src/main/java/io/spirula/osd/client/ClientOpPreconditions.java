@@ -1,6 +1,8 @@
 package io.spirula.osd.client;
 
+import io.spirula.common.message.op.OsdOp;
 import io.spirula.common.message.op.OsdOpCode;
+import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.client.ClientOpDriver.Outcome;
@@ -23,6 +25,7 @@ final class ClientOpPreconditions {
             this::overtakesNoRollback,
             this::isRecovered,
             this::isNotScrubbed,
+            this::isSettled,
             this::hasLease,
             this::isNoDuplicate,
             this::overtakesNoDroppedWrite,
@@ -109,12 +112,23 @@ final class ClientOpPreconditions {
                 && waitsForScrub(attempt.op, attempt.object));
     }
 
+    /** Keeps a read-only PG from showing a write that a later peering could undo. */
+    private Outcome isSettled(ClientOpDriver attempt) {
+        PgLogEntry latest = pg.isReadOnly() ? pg.log().latest(attempt.object) : null;
+        if (latest == null || parts.writes().settler().isSettled(latest.version())) {
+            return Outcome.CONTINUE;
+        }
+        attempt.op.reached(ClientOp.Stage.DELAYED, "waiting for the shards to keep a write");
+        parts.writes().settler().settle(latest.version(), attempt::resume);
+        return Outcome.WAIT_AND_REPEAT;
+    }
+
     /**
      * Waits for the read lease, and keeps the lock. If the lease is renewed, no other OSD has served clients meanwhile,
      * so data that has been read is still current.
      */
     private Outcome hasLease(ClientOpDriver attempt) {
-        if (pg.isActive()) {
+        if (pg.isReadable()) {
             return Outcome.CONTINUE;
         }
         executor.waitForLease(attempt.op, attempt::resume);
@@ -151,6 +165,10 @@ final class ClientOpPreconditions {
             executor.refuse(op, Errno.EIO);
             return true;
         }
+        if (pg.isReadOnly() && op.message().hasFlag(OsdOp.FLAG_FAIL_FAST) && isUnfound(head)) {
+            executor.refuse(op, Errno.ENXIO);
+            return true;
+        }
         if (!parts.recovery().mustWait(head, op.traits().writeOrdered(), op.sequence, () -> executor.restart(op))) {
             return false;
         }
@@ -167,6 +185,10 @@ final class ClientOpPreconditions {
             op.reached(ClientOp.Stage.DELAYED, missing ? "waiting for missing object" : "waiting for degraded object");
         }
         return true;
+    }
+
+    private boolean isUnfound(ObjectId head) {
+        return pg.members().isDegraded(head) && !pg.members().isReadable(head);
     }
 
     /** Works like {@link #waitsForRecovery} for the source of a rollback. Later requests for its head wait, too. */

@@ -109,7 +109,8 @@ public final class PgBackoffs {
             return false;
         }
         List<Backoff> backoffs = byClient.computeIfAbsent(client, c -> new ArrayList<>(1));
-        if (backoffs.size() >= MAX_PER_CLIENT) {
+        // Those of single objects leave room for that of the whole PG, which covers all further requests.
+        if (backoffs.size() >= MAX_PER_CLIENT + (begin.equals(end) ? 0 : 1)) {
             return false;
         }
         Backoff backoff = new Backoff(osd.nextBackoffId(), op.user(), begin, end);

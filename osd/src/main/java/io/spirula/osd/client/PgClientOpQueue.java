@@ -1,8 +1,10 @@
 package io.spirula.osd.client;
 
+import io.spirula.common.message.op.OsdOp;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
+import io.spirula.common.types.ObjectId;
 import io.spirula.osd.backend.PgWriteReplicator;
 import io.spirula.osd.hook.PoolHookSettings;
 import io.spirula.osd.peering.PeeringState;
@@ -51,7 +53,7 @@ public final class PgClientOpQueue {
         this.osd = osd;
         this.parts = parts;
         backoffs = new PgBackoffs(pg, osd);
-        progress = new ClientOpExecutor(pg, storage, tasks, osd, backoffs, parts);
+        progress = new ClientOpExecutor(pg, storage, tasks, osd, backoffs, parts, this::holdBack);
     }
 
     /** Passes all unanswered requests to {@code visitor}. */
@@ -98,15 +100,44 @@ public final class PgClientOpQueue {
             return;
         }
         op.reached(ClientOp.Stage.REACHED_PG, "reached_pg");
-        if (pg.isActive() && !hasBlockedOps()) {
+        if (pg.isReadable() && !hasBlockedOps()) {
             progress.begin(op);
-        } else if (needsPgBackoff() && backoffs.blockPg(op)) {
+        } else if (needsPgBackoff() && (failsFast(op) || backoffs.blockPg(op))) {
             op.done();
         } else {
-            boolean peered = pg.state() instanceof PeeringState.Active;
-            op.reached(ClientOp.Stage.DELAYED, peered ? "waiting for active" : "waiting for peered");
-            waitingForActive.add(op);
+            await(op);
         }
+    }
+
+    private void await(ClientOp op) {
+        boolean peered = pg.state() instanceof PeeringState.Active;
+        op.reached(ClientOp.Stage.DELAYED, peered ? "waiting for active" : "waiting for peered");
+        waitingForActive.add(op);
+    }
+
+    /**
+     * Holds back a request that a read-only PG cannot serve. The client's later requests for that object wait behind
+     * it, and its others go on.
+     */
+    private void holdBack(ClientOp op) {
+        ObjectId object = op.message().object();
+        // Upstream clients would not resend a request for a clone: they compare a backoff's range with the head's id.
+        boolean isOnHead = !op.traits().isPgOp() && object.snap() == ObjectId.HEAD;
+        if (failsFast(op) || isOnHead && backoffs.blockObject(op, object) || backoffs.blockPg(op)) {
+            op.done();
+        } else {
+            await(op);
+        }
+    }
+
+    /** Refuses a request whose client does not wait for absent OSDs. Returns false for other requests. */
+    private boolean failsFast(ClientOp op) {
+        if (!op.message().hasFlag(OsdOp.FLAG_FAIL_FAST)
+                || pg.map().isPendingMerge() && pg.members().isFullSize()) {
+            return false;
+        }
+        op.connection().send(OpReplyFactory.error(op, Errno.ENXIO, pg.epoch()));
+        return true;
     }
 
     /**
@@ -125,7 +156,7 @@ public final class PgClientOpQueue {
         return switch (pg.state()) {
             case PeeringState.Down _, PeeringState.Incomplete _ -> true;
             case PeeringState.Activating s -> false;
-            case PeeringState.Active s -> !pg.isServing();
+            case PeeringState.Active s -> !pg.isServing() && !pg.isReadOnly();
             case PeeringState.Peering s -> osd.backoffPolicy().onPeering();
             default -> false;
         };
@@ -140,7 +171,7 @@ public final class PgClientOpQueue {
             return;
         }
         waitingForActive.removeIf(op -> {
-            boolean heldBack = backoffs.covers(op) || backoffs.blockPg(op);
+            boolean heldBack = backoffs.covers(op) || failsFast(op) || backoffs.blockPg(op);
             if (heldBack) {
                 op.drop();
             }

@@ -7,14 +7,20 @@ import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.message.osd.OsdBoot;
 import io.spirula.common.message.osd.OsdMarkMeDead;
+import io.spirula.crush.Bucket;
 import io.spirula.osd.OsdException;
 import io.spirula.osd.heartbeat.MarkedDownCounter;
 import io.spirula.osd.location.LocationHook;
 import io.spirula.osd.store.Transaction;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,6 +73,9 @@ final class OsdBootSequence {
     private boolean placed;
     private boolean hasWaited;
     private int bootEpoch;
+
+    /** The time of the first boot of this process, once it is known. */
+    private @Nullable Long turnNanos;
 
     OsdBootSequence(OsdCore core, LocationHook hook, Listener owner) {
         this.core = core;
@@ -126,10 +135,45 @@ final class OsdBootSequence {
                 core.reactor.schedule(RETRY.jittered(core.random), this::startIfWaiting);
             } else if (core.meta.wasUnreachable() && !hasWaited) { // A restart does not open a firewall.
                 waitForHealthy();
+            } else if (untilTurn().isPositive()) {
+                core.reactor.schedule(untilTurn(), this::startIfWaiting);
             } else {
                 place();
             }
         });
+    }
+
+    /**
+     * Returns the time until this OSD's turn. If all OSDs of a host booted together, the clients of the other hosts
+     * would wait until one cold process has peered all their PGs.
+     */
+    private Duration untilTurn() {
+        long now = core.reactor.clock().nanoTime();
+        if (turnNanos == null) {
+            turnNanos = now + (long) (core.tuning.get().bootStagger().toNanos() * stepsUntilTurn(core.map()));
+        }
+        return Duration.ofNanos(turnNanos - now);
+    }
+
+    /**
+     * The first OSD lets the process finish its start, and the second lets the first warm it up. The others need less.
+     */
+    private double stepsUntilTurn(OsdMap map) {
+        Bucket host = map.crushMap().parent(core.whoami);
+        IntPredicate isHere = osd -> Objects.equals(host, map.crushMap().parent(osd));
+        List<Integer> absent = IntStream.range(0, map.maxOsd())
+                .filter(osd ->
+                        osd != core.whoami && map.exists(osd) && !map.isUp(osd) && map.isIn(osd) && isHere.test(osd))
+                .boxed()
+                .toList();
+        if (host == null
+                || core.meta.isNew()
+                || absent.isEmpty()
+                || IntStream.range(0, map.maxOsd()).filter(map::isUp).allMatch(isHere)) {
+            return 0;
+        }
+        long earlier = absent.stream().filter(osd -> osd < core.whoami).count();
+        return earlier == 0 ? 1 : 2 + (earlier - 1) * Math.min(0.5, 2.0 / absent.size());
     }
 
     private void startIfWaiting() {

@@ -4,6 +4,7 @@ import static io.spirula.common.config.GlobalConf.CLUSTER_ADDR;
 import static io.spirula.common.config.GlobalConf.PUBLIC_ADDR;
 import static io.spirula.common.config.OsdConf.OSD_CLIENT_MESSAGE_CAP;
 import static io.spirula.common.config.OsdConf.OSD_CLIENT_MESSAGE_SIZE_CAP;
+import static io.spirula.common.config.OsdConf.OSD_DATA;
 
 import io.spirula.common.admin.AdminSocketService;
 import io.spirula.common.admin.DaemonLogControl;
@@ -35,7 +36,11 @@ import io.spirula.osd.device.PhysicalDisk;
 import io.spirula.osd.device.SmartCollector;
 import io.spirula.osd.hook.ObjectHookRegistry;
 import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.extent.ExtentStore;
+import io.spirula.osd.store.extent.StoreOptions;
 import io.spirula.osd.store.memory.MemoryStore;
+import io.spirula.osd.store.rocks.RocksExtentStoreFactory;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
@@ -96,6 +101,24 @@ public final class OsdRunner {
             new OsdRunner(program, options, options.keyring(""), new Medium() {}, DaemonLogControl.NONE)
                     .run(new MemoryStore(contents, reactor::execute), reactor);
             program.end(reactor);
+        }
+        program.rethrow();
+    }
+
+    /** Runs an OSD like {@link OsdMain#host}, but keeps all changes of its store in memory. */
+    public static void hostWithOverlay(DaemonOwner program, Config config) throws InterruptedException {
+        var options = new DaemonCommandLine(config, false, Map.of());
+        Path directory = Path.of(config.get(OSD_DATA), "store");
+        StoreOptions limits = StoreOptions.within(program.heapBytes() / 4 * 3);
+        try (NettyReactor reactor = program.startReactor("osd")) {
+            ExtentStore store = DaemonOwner.on(
+                    reactor,
+                    () -> RocksExtentStoreFactory.openWithOverlay(directory, limits, reactor, program::failed));
+            if (!new OsdRunner(program, options, options.keyring(""), new Medium() {}, DaemonLogControl.NONE)
+                    .run(store, reactor)) {
+                program.end(reactor);
+                store.abandon();
+            }
         }
         program.rethrow();
     }

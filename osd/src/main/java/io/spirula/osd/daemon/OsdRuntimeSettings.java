@@ -3,6 +3,7 @@ package io.spirula.osd.daemon;
 import static io.spirula.common.config.MgrConf.MGR_STATS_PERIOD;
 import static io.spirula.common.config.MonConf.OSD_POOL_DEFAULT_READ_LEASE_RATIO;
 import static io.spirula.common.config.OsdConf.OSD_BEACON_REPORT_INTERVAL;
+import static io.spirula.common.config.OsdConf.OSD_BOOT_STAGGER;
 import static io.spirula.common.config.OsdConf.OSD_DELETE_SLEEP;
 import static io.spirula.common.config.OsdConf.OSD_DELETE_SLEEP_HDD;
 import static io.spirula.common.config.OsdConf.OSD_DELETE_SLEEP_SSD;
@@ -30,6 +31,7 @@ import java.time.Duration;
  * @param markdowns osd_max_markdown_count, osd_max_markdown_period
  * @param reportInterval the longest time between reports to the manager, mgr_stats_period
  * @param beaconInterval osd_beacon_report_interval
+ * @param bootStagger osd_boot_stagger
  * @param removalPause osd_delete_sleep, or osd_delete_sleep_hdd or osd_delete_sleep_ssd depending on the disk; unlike
  *     in Ceph, none by default
  * @param mapsKept osd_map_cache_size
@@ -43,6 +45,7 @@ record OsdRuntimeSettings(
         MarkedDownCounter.Limit markdowns,
         Duration reportInterval,
         Duration beaconInterval,
+        Duration bootStagger,
         Duration removalPause,
         int mapsKept,
         double readLeaseRatio) {
@@ -64,6 +67,7 @@ record OsdRuntimeSettings(
                         config.get(OSD_MAX_MARKDOWN_COUNT).intValue(), config.get(OSD_MAX_MARKDOWN_PERIOD)),
                 config.get(MGR_STATS_PERIOD),
                 config.get(OSD_BEACON_REPORT_INTERVAL),
+                config.get(OSD_BOOT_STAGGER),
                 pause.isPositive() ? pause : config.get(byDisk),
                 Math.clamp(config.get(OSD_MAP_CACHE_SIZE), 0, Integer.MAX_VALUE),
                 config.get(OSD_POOL_DEFAULT_READ_LEASE_RATIO));

@@ -88,7 +88,9 @@ public record PeeringEffects(
         REMOVE,
         /** The primary holds a valid read lease: requests that waited for the lease continue. */
         READABLE,
-        /** The PG has peered with fewer members than min_size: it serves no clients. */
+        /** The PG has peered with fewer members than min_size, and serves reads from now on. */
+        READ_ONLY,
+        /** The PG has peered, but serves no clients, as before a merge. */
         PEERED,
         CLEAN,
         /** The PG's statistics have changed and should be reported. */

@@ -46,15 +46,16 @@ public final class PeeringIntervals {
         TreeSet<PgShard> all = new TreeSet<>(past.allParticipants());
         all.addAll(acting);
         List<PastIntervals.Interval> intervals = new ArrayList<>(past.intervals());
-        if (maybeWentReadWrite(history, last, acting.size(), first, end)) {
-            intervals.add(new PastIntervals.Interval(first, end, acting));
+        boolean isReadOnly = last.isReadOnly();
+        if ((isReadOnly || acting.size() >= Math.max(1, last.minSize())) && mayHaveServed(history, last, first, end)) {
+            intervals.add(new PastIntervals.Interval(first, end, acting, isReadOnly));
         }
         return new PastIntervals(past.isEmpty() ? first : past.first(), end, all, intervals);
     }
 
-    private static boolean maybeWentReadWrite(PgHistory history, PgOsdMapView last, int acting, int first, int end) {
+    private static boolean mayHaveServed(PgHistory history, PgOsdMapView last, int first, int end) {
         int primary = last.actingPrimary();
-        if (acting == 0 || primary < 0 || acting < last.minSize()) {
+        if (primary < 0) {
             return false;
         }
         if (last.upThru(primary) >= first && last.upFrom(primary) <= first) {

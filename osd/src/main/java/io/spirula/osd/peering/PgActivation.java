@@ -53,6 +53,10 @@ final class PgActivation {
         }
         core.updateInfoFromLog();
         core.ownCopyVerified |= core.info.lastUpdate().equals(EVersion.ZERO);
+        if (core.mayHaveReadOnlyPrimary()) {
+            // A read-only interval counts as no activation, so the bounds that peers report may ignore its lease.
+            core.lease.assumeFull();
+        }
         core.lease.activate(
                 core.downPriorOsds(),
                 core.map,
@@ -214,7 +218,11 @@ final class PgActivation {
         core.history(h -> h.started(core.info.lastEpochStarted(), core.info.lastIntervalStarted()));
         core.otherParticipants().forEach(core::shareInfo);
         core.out.notice(
-                core.isServing() ? PeeringEffects.PgComponentNotice.ACTIVE : PeeringEffects.PgComponentNotice.PEERED);
+                core.isServing()
+                        ? PeeringEffects.PgComponentNotice.ACTIVE
+                        : core.map.isReadOnly()
+                                ? PeeringEffects.PgComponentNotice.READ_ONLY
+                                : PeeringEffects.PgComponentNotice.PEERED);
         core.out.notice(PeeringEffects.PgComponentNotice.STATS);
         return recovery.begin();
     }

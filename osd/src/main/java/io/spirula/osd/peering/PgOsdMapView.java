@@ -1,6 +1,7 @@
 package io.spirula.osd.peering;
 
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.OsdMapFlag;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.maps.PgSplitMerge;
 import io.spirula.common.maps.UpActing;
@@ -107,6 +108,15 @@ public record PgOsdMapView(OsdMap map, PgId pg, @Nullable PgPool pool, UpActing 
     public boolean isPendingMerge() {
         return PgSplitMerge.isMergeSource(pg.seed(), pgNum(), pgNumPending())
                 || PgSplitMerge.isMergeTarget(pg.seed(), pgNum(), pgNumPending());
+    }
+
+    /** Returns whether the acting set is too small for writes, and the PG serves reads once it has peered. */
+    public boolean isReadOnly() {
+        TreeSet<PgShard> acting = shards(acting());
+        return acting.size() < minSize()
+                && (map.flags() & OsdMapFlag.READ_ONLY_PGS) != 0
+                && !isPendingMerge()
+                && redundancy.isRecoverable(acting);
     }
 
     boolean exists(int osd) {

@@ -395,6 +395,7 @@ public final class PgPeering {
             case PeeringState.Stray s -> activation.withInfo(message);
             case PeeringState.ReplicaActive s -> {
                 activation.grantLease(message.lease());
+                core.noteScrub(message.info());
                 core.updateHistory(message.info().history());
                 core.takeScrubErrors(message.info().stats().stats());
                 core.mergeReport(message.info().stats());

@@ -163,7 +163,7 @@ final class PgPeeringData {
         return acting() >= map.minSize();
     }
 
-    /** Returns whether the PG serves clients once it has peered. */
+    /** Returns whether the PG serves all requests once it has peered. */
     boolean isServing() {
         return isWriteable() && !map.isPendingMerge();
     }
@@ -273,6 +273,17 @@ final class PgPeeringData {
 
     static int lastActivated(PgInfo info) {
         return Math.max(info.lastIntervalStarted(), info.history().lastIntervalStarted());
+    }
+
+    /** On a replica: ends the doubt about its copy if the primary's info tells of a new scrub without errors. */
+    void noteScrub(PgInfo theirs) {
+        ownCopyVerified |= keepsVerification()
+                && !info.isIncomplete()
+                && theirs.history()
+                        .scrub()
+                        .lastScrubStamp()
+                        .isAfter(info.history().scrub().lastScrubStamp())
+                && theirs.stats().stats().get(ObjectStats.Counter.SCRUB_ERRORS) == 0;
     }
 
     /**
@@ -569,5 +580,14 @@ final class PgPeeringData {
 
     boolean needsRecovery() {
         return !missing.isEmpty() || !participants.stream().map(this::missingAt).allMatch(MissingSet::isEmpty);
+    }
+
+    /** Returns whether a member of a read-only interval since the last writable one may still be running unheard. */
+    boolean mayHaveReadOnlyPrimary() {
+        return past.intervals().stream()
+                .filter(interval -> interval.isReadOnly()
+                        && interval.last() >= info.history().lastEpochStarted())
+                .flatMap(interval -> interval.acting().stream())
+                .anyMatch(member -> !map.isUp(member.osd()) && !map.isDead(member.osd()));
     }
 }

@@ -40,8 +40,11 @@ public record PriorSet(
             List<PgShard> witnesses = interval.acting().stream()
                     .filter(shard -> vouches(map, shard.osd(), interval))
                     .toList();
-            // One shard is not enough, because a partial write may have skipped it.
-            boolean isKnown = map.redundancy().isRecoverable(witnesses);
+            // One shard is not enough, because a partial write may have skipped it. Each member of a read-only interval
+            // has all that its clients have seen, and ends its lease by answering.
+            boolean isKnown = interval.isReadOnly()
+                    ? !witnesses.isEmpty()
+                    : map.redundancy().isRecoverable(witnesses);
             for (PgShard shard : interval.acting()) {
                 int osd = shard.osd();
                 if (map.isUp(osd)) {
@@ -53,6 +56,9 @@ public record PriorSet(
                     continue;
                 }
                 if (map.hadOtherStore(osd, interval.first())) {
+                    if (interval.isReadOnly()) {
+                        continue; // The former store can neither serve nor have had the only copy of a write.
+                    }
                     replaced.add(osd);
                 }
                 // Release 0.1.0 has left no trace of a purged OSD, so that nobody could declare it lost.

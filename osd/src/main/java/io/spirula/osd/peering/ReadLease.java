@@ -84,6 +84,11 @@ final class ReadLease {
         learn(UNKNOWN);
     }
 
+    /** Assumes that a former primary holds a lease of full length from now on. */
+    void assumeFull() {
+        priorUntil = Math.max(priorUntil, now() + interval.get().toNanos());
+    }
+
     /** Inherits the bound on a former primary's lease from the parent of a PG split, or from a merge source. */
     void inherit(ReadLease other) {
         Duration prior = other.prior();
@@ -158,7 +163,9 @@ final class ReadLease {
      */
     void activate(SortedSet<Integer> notHeard, PgOsdMapView map, Iterable<Integer> replicas) {
         activated = true;
-        priorUntil = Math.min(priorUntil, now() + interval.get().toNanos());
+        if (prior().compareTo(UNKNOWN.dividedBy(2)) > 0) { // A known lease may be longer than this OSD's own.
+            learn(interval.get());
+        }
         priorServing.addAll(notHeard);
         mapped(map);
         agreedUntil.clear();

@@ -319,7 +319,11 @@ public final class PlacementGroup extends PgMembership implements PgListener {
     void noticed(Set<PeeringEffects.PgComponentNotice> notices) {
         if (notices.contains(PeeringEffects.PgComponentNotice.ACTIVE)) {
             activate();
-        } else if (isServing() && notices.contains(PeeringEffects.PgComponentNotice.READABLE)) {
+        } else if (notices.contains(PeeringEffects.PgComponentNotice.READ_ONLY)) {
+            readOnly(true);
+            recovery.activated();
+            beginReading();
+        } else if ((isServing() || isReadOnly()) && notices.contains(PeeringEffects.PgComponentNotice.READABLE)) {
             ops.activated();
         }
         if (notices.contains(PeeringEffects.PgComponentNotice.CLEAN)) {
@@ -341,6 +345,7 @@ public final class PlacementGroup extends PgMembership implements PgListener {
     /** Aborts the writes, recovery, scrub, snap trimming and watches of the previous interval. */
     void intervalChanged() {
         serving(false);
+        readOnly(false);
         writes.reset();
         recovery.reset();
         scrubs.reset();
@@ -363,8 +368,12 @@ public final class PlacementGroup extends PgMembership implements PgListener {
         writes.activated();
         serving(true);
         recovery.activated();
+        beginReading();
+    }
+
+    private void beginReading() {
         driver.keepLease();
-        if (isActive()) {
+        if (isReadable()) {
             ops.activated();
         }
     }

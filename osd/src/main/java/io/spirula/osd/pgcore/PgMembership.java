@@ -29,6 +29,7 @@ public abstract class PgMembership {
     private final PgPeeringView members;
     private final OsdServices osd;
     private boolean serving;
+    private boolean readOnly;
 
     protected PgMembership(ShardPgId id, PgPeering peering, OsdServices osd) {
         this.id = id;
@@ -88,6 +89,20 @@ public abstract class PgMembership {
     /** Returns whether the PG executes client operations now: it is serving and holds a valid read lease. */
     public boolean isActive() {
         return serving && peering.isReadable();
+    }
+
+    /** Returns whether the PG has peered with fewer than min_size members, and accepts only reads. */
+    public boolean isReadOnly() {
+        return readOnly;
+    }
+
+    protected void readOnly(boolean now) {
+        readOnly = now;
+    }
+
+    /** Returns whether the PG executes reads now: it is active or read-only, and holds a valid read lease. */
+    public boolean isReadable() {
+        return (serving || readOnly) && peering.isReadable();
     }
 
     // The interval

@@ -149,6 +149,18 @@ public final class PrimaryCopyVerifier {
                 .start();
     }
 
+    /**
+     * Returns whether neither another member nor the log can show that this OSD's copy of an object is current.
+     *
+     * @param object null for all objects of the PG
+     */
+    public boolean isUnprovable(@Nullable ObjectId object) {
+        return pg.members().mayHaveStaleCopies()
+                && witnesses().isEmpty()
+                && (object == null
+                        || !pg.log().tail().equals(EVersion.ZERO) && pg.log().latest(object) == null);
+    }
+
     private boolean isInDoubt(ObjectId object) {
         return object.compareTo(next) >= 0
                 || suspects.contains(object)

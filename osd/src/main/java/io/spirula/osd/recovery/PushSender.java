@@ -62,6 +62,9 @@ final class PushSender {
     private final PgTasks tasks;
     private final RecoveryDriver driver;
     private final TreeMap<ObjectId, TreeMap<PgShard, InFlightPush>> inFlight = new TreeMap<>();
+    /** The versions of the objects whose read has failed, until that is reported. */
+    private final TreeMap<ObjectId, EVersion> unreadable = new TreeMap<>();
+
     /** The pushes that wait in the op queue. An object may have one for each peer. */
     private final TreeMap<ObjectId, List<Runnable>> queued = new TreeMap<>();
 
@@ -76,6 +79,7 @@ final class PushSender {
     void reset() {
         inFlight.clear();
         queued.clear();
+        unreadable.clear();
     }
 
     /** Pushes an object to peers. */
@@ -153,8 +157,8 @@ final class PushSender {
                     why.getMessage());
             if (interval == pg.interval() && !hasFailed[0]) {
                 hasFailed[0] = true;
-                inFlight.remove(object);
-                driver.isUnreadable(object, version);
+                unreadable.put(object, version);
+                reportIfUnreadable(object);
             }
         };
         peers.forEach((reached, to) -> {
@@ -187,6 +191,21 @@ final class PushSender {
                         .read();
             }
         });
+    }
+
+    /**
+     * Ends the pushes of an object that could not be read. A replica that has been sent all it lacked is awaited first,
+     * because it may then have the only good copy.
+     */
+    private void reportIfUnreadable(ObjectId object) {
+        EVersion version = unreadable.get(object);
+        TreeMap<PgShard, InFlightPush> targets = inFlight.getOrDefault(object, new TreeMap<>());
+        if (version != null
+                && !(pg.members().isReplicated() && targets.values().stream().anyMatch(InFlightPush::isWhole))) {
+            unreadable.remove(object);
+            inFlight.remove(object);
+            driver.isUnreadable(object, version);
+        }
     }
 
     /** Returns whether a push would remove an object that exists according to the PG log. */
@@ -224,6 +243,11 @@ final class PushSender {
         }
         if (lacksBase) {
             LOG.debug("{}: osd.{} lacks the base of {}, and gets all of it", pg, from.osd(), object);
+            targets.remove(from);
+            if (unreadable.containsKey(object)) {
+                reportIfUnreadable(object);
+                return;
+            }
             push(
                     Map.of(InFlightPush.start(PushBuilder.PushReceiverState.EMPTY), List.of(from)),
                     object,
@@ -239,6 +263,7 @@ final class PushSender {
             inFlight.remove(object);
         }
         driver.pushed(from, object, sent.bytes(), sent.keys());
+        reportIfUnreadable(object);
     }
 
     /** Pushes the next chunk of an object, after a pause unless a client waits for the object. */

@@ -57,6 +57,9 @@ public final class OsdConf {
             .about("ask clients to hold back requests for PGs that are peering");
     public static final Setting<Boolean> OSD_BACKOFF_ON_UNFOUND =
             ALL.bool("osd_backoff_on_unfound", true).about("ask clients to hold back requests for unfound objects");
+    public static final Setting<Duration> OSD_BOOT_STAGGER = ALL.seconds("osd_boot_stagger", FLOAT, 0)
+            .about(
+                    "seconds before the first two boots of a returning host's OSDs; the others follow within twice that");
     public static final Setting<Duration> OSD_BEACON_REPORT_INTERVAL = ALL.seconds(
                     "osd_beacon_report_interval", INT, 300)
             .about("seconds between an OSD's beacons to the monitors");

@@ -32,7 +32,7 @@ record OsdMapDump(OsdMap map, Formatter f) {
         f.put("last_up_change", TimeFormats.local(map.lastUpChange));
         f.put("last_in_change", TimeFormats.local(map.lastInChange));
         List<String> flags = OsdMapFlag.names(map.flags);
-        f.put("flags", String.join(",", flags)).putUnsigned("flags_num", map.flags);
+        f.put("flags", String.join(",", flags)).putUnsigned("flags_num", map.flags & ~OsdMapFlag.READ_ONLY_PGS);
         f.array("flags_set", () -> bitNames().forEach(flag -> f.put("flag", flag)));
         f.putUnsigned("crush_version", map.crushVersion);
         f.put("full_ratio", (double) map.fullRatio);
@@ -48,7 +48,7 @@ record OsdMapDump(OsdMap map, Formatter f) {
     /** Returns the names of the OSD map's flags that are set. A flag without a name yields an empty string. */
     private TreeSet<String> bitNames() {
         TreeSet<String> names = new TreeSet<>();
-        for (int bits = map.flags; bits != 0; bits &= bits - 1) {
+        for (int bits = map.flags & ~OsdMapFlag.READ_ONLY_PGS; bits != 0; bits &= bits - 1) {
             names.add(String.join(",", OsdMapFlag.names(Integer.lowestOneBit(bits))));
         }
         return names;

@@ -33,6 +33,12 @@ public enum OsdMapFlag {
     /** The legacy flags that {@link OsdMap#requireOsdRelease} replaces. */
     static final int LEGACY_REQUIRE = REQUIRE_JEWEL.mask() | REQUIRE_KRAKEN.mask() | REQUIRE_LUMINOUS.mask();
 
+    /**
+     * A bit that Ceph does not use, and that no command shows or changes. The monitors set it once all OSDs know that a
+     * PG below min_size serves reads.
+     */
+    public static final int READ_ONLY_PGS = 1 << 30;
+
     private final int bit;
     private final String spelling;
 

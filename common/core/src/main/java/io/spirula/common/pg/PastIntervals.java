@@ -10,24 +10,34 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The peering intervals since a placement group was last clean, with their acting sets. Only intervals in which writes
- * may have happened are listed. Ceph: PastIntervals with pi_compact_rep.
+ * The peering intervals since a placement group was last clean, with their acting sets. Only intervals in which clients
+ * may have been served are listed. Ceph: PastIntervals with pi_compact_rep.
  *
  * @param first the first epoch covered, and {@code last} the last one; both 0 if there is none
  */
 public record PastIntervals(int first, int last, SortedSet<PgShard> allParticipants, List<Interval> intervals) {
-    /** A range of epochs with the same acting set, in which writes may have happened. Ceph: compact_interval_t. */
-    public record Interval(int first, int last, SortedSet<PgShard> acting) {
+    /**
+     * A range of epochs with the same acting set, in which clients may have been served. Ceph: compact_interval_t.
+     *
+     * @param isReadOnly whether the PG had too few members for writes. Ceph does not list such intervals.
+     */
+    public record Interval(int first, int last, SortedSet<PgShard> acting, boolean isReadOnly) {
         public Interval {
             acting = Collections.unmodifiableSortedSet(new TreeSet<>(acting));
         }
 
+        public Interval(int first, int last, SortedSet<PgShard> acting) {
+            this(first, last, acting, false);
+        }
+
+        /** Version 2 has no further field, and stands for a read-only interval. */
         private void encode(Encoder out) {
-            out.struct(1, 1, o -> o.u32(first).u32(last).list(acting, (s, l) -> l.put(PgShard.CODEC, s)));
+            out.struct(
+                    isReadOnly ? 2 : 1, 1, o -> o.u32(first).u32(last).list(acting, (s, l) -> l.put(PgShard.CODEC, s)));
         }
 
         private static Interval decode(Decoder in) {
-            return in.struct(1, (b, v) -> new Interval(b.i32(), b.i32(), shards(b)));
+            return in.struct(2, (b, v) -> new Interval(b.i32(), b.i32(), shards(b), v == 2));
         }
     }
 

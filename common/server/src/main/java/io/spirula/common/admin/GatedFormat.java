@@ -13,7 +13,10 @@ public enum GatedFormat {
     RELEASE_0_2(1),
 
     /** The S3 gateway's index journal, and data that several objects share. Other zones never meet either. */
-    INDEX_JOURNAL(2);
+    INDEX_JOURNAL(2),
+
+    /** The past intervals in which a PG has served only reads. An OSD that ignored them would cause stale reads. */
+    READ_ONLY_PGS(3);
 
     /** The key of a daemon's level in its metadata. */
     public static final String METADATA_KEY = "spirula_format_level";

@@ -95,10 +95,10 @@ public record StoreOptions(
 
     /**
      * Returns these options with journal and memtables scaled down for a disk of {@code diskBytes} bytes. The journal
-     * takes at most 1/32 of it.
+     * takes at most 1/32 of it, and above 32 MiB at most 1/256, because the store reserves almost three times as much.
      */
     public StoreOptions fittedTo(long diskBytes) {
-        long journal = Math.min(journalBytes, Math.max(2 << 20, diskBytes / 32));
+        long journal = Math.min(journalBytes, Math.max(Math.clamp(diskBytes / 32, 2 << 20, 32 << 20), diskBytes / 256));
         long memtables = Math.min(memtableBytes, Math.max(4 << 20, journal / 4 * 3));
         return new StoreOptions(
                 memtables, blockCacheBytes, journal, cachedObjects, blockBytes, commitDelayNanos, readBuffers);

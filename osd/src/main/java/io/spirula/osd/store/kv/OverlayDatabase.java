@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A database that keeps all writes in memory, over another one that it only reads. A store that is opened read-only
- * replays its journal into it. All writes must come before the first read of another thread.
+ * replays its journal into it.
  */
 public final class OverlayDatabase implements KeyValueDatabase {
     /** The in-memory changes of one column family. */
@@ -61,15 +61,24 @@ public final class OverlayDatabase implements KeyValueDatabase {
     }
 
     @Override
-    public void write(KeyValueBatch batch) {
+    public synchronized void write(KeyValueBatch batch) {
         batch.forEach((kind, family, key, value) -> {
             switch (kind) {
                 case PUT -> changes(family).pairs.put(copy(key), copy(value));
-                case DELETE -> changes(family).pairs.put(copy(key), null);
+                case DELETE -> delete(family, key);
                 case DELETE_RANGE -> changes(family).deleteRange(copy(key), copy(value));
                 case PATCH, APPEND, PAIRS -> throw new IllegalArgumentException("no database accepts " + kind);
             }
         });
+    }
+
+    /** Keeps no tombstone for a key that only the overlay has had, so that a rolling log does not fill the memory. */
+    private void delete(ColumnFamily family, Bytes key) {
+        if (changes(family).pairs.get(key) != null && below.find(family, key.toArray()) == null) {
+            changes(family).pairs.remove(key);
+        } else {
+            changes(family).pairs.put(copy(key), null);
+        }
     }
 
     private static Bytes copy(Bytes bytes) {
@@ -77,7 +86,7 @@ public final class OverlayDatabase implements KeyValueDatabase {
     }
 
     @Override
-    public byte @Nullable [] find(ColumnFamily family, byte[] key) {
+    public synchronized byte @Nullable [] find(ColumnFamily family, byte[] key) {
         if (!changes(family).replace(Bytes.wrap(key))) {
             return below.find(family, key);
         }
@@ -92,11 +101,11 @@ public final class OverlayDatabase implements KeyValueDatabase {
 
     @Override
     public byte @Nullable [] findFlushed(ColumnFamily family, byte[] key) {
-        return below.find(family, key);
+        return find(family, key);
     }
 
     @Override
-    public void each(ColumnFamily family, byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor) {
+    public synchronized void each(ColumnFamily family, byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor) {
         MergingVisitor merge = new MergingVisitor(changes(family), first, visitor);
         below.each(family, first, end, merge);
         merge.visitBefore(Bytes.wrap(end));
@@ -110,7 +119,7 @@ public final class OverlayDatabase implements KeyValueDatabase {
     }
 
     @Override
-    public boolean eachDamagedRecord(byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor) {
+    public synchronized boolean eachDamagedRecord(byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor) {
         MergingVisitor merge = new MergingVisitor(changes(ColumnFamily.OBJECTS), first, visitor);
         boolean isCertain = below.eachDamagedRecord(first, end, merge);
         if (isCertain) {
@@ -150,9 +159,7 @@ public final class OverlayDatabase implements KeyValueDatabase {
     }
 
     @Override
-    public void flush(boolean wait) {
-        throw new IllegalStateException("the database is read-only");
-    }
+    public void flush(boolean wait) {}
 
     @Override
     public long bytes(ColumnFamily family) {
@@ -170,9 +177,7 @@ public final class OverlayDatabase implements KeyValueDatabase {
     }
 
     @Override
-    public void compact(ColumnFamily family, byte[] first, byte[] end) {
-        compact();
-    }
+    public void compact(ColumnFamily family, byte[] first, byte[] end) {}
 
     @Override
     public void collectGarbage(boolean isNearlyFull) {}

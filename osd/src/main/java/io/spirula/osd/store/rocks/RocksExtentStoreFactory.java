@@ -5,6 +5,7 @@ import io.spirula.common.store.ProgressPrinter;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.extent.ExtentStore;
+import io.spirula.osd.store.extent.OverlayDevices;
 import io.spirula.osd.store.extent.StoreFsck;
 import io.spirula.osd.store.extent.StoreOptions;
 import java.nio.file.Path;
@@ -57,6 +58,13 @@ public final class RocksExtentStoreFactory {
             Path directory, StoreOptions options, Reactor reactor, Consumer<String> warnings) {
         RealStoreDevices devices = RealStoreDevices.open(directory, options, RocksDatabase.OpenMode.READ);
         return ExtentStore.openReadOnly(devices, new StoreThreads(), devices.options(), reactor, warnings);
+    }
+
+    /** Opens a store on {@link OverlayDevices}, so that its files stay as they are. */
+    public static ExtentStore openWithOverlay(
+            Path directory, StoreOptions options, Reactor reactor, ObjectStore.FailureHandler onFailure) {
+        RealStoreDevices devices = RealStoreDevices.open(directory, options, RocksDatabase.OpenMode.READ);
+        return ExtentStore.open(new OverlayDevices(devices), new StoreThreads(), devices.options(), reactor, onFailure);
     }
 
     /** Runs a {@link StoreFsck}, which writes nothing. */

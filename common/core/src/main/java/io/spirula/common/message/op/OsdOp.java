@@ -71,6 +71,12 @@ public record OsdOp(
     public static final int FLAG_RETURNVEC = 0x4000000;
     public static final int FLAG_SUPPORTSPOOLEIO = 0x8000000;
 
+    /**
+     * Fails a request with ENXIO if its PG lacks the members to serve it. Like one that times out, a write that was
+     * sent again may have taken effect. Ceph has no such flag, and ignores it.
+     */
+    public static final int FLAG_FAIL_FAST = 0x80000000;
+
     /** The size up to which the inputs of several operations are joined by a copy. */
     private static final int LARGEST_COPIED_BYTES = 32 << 10;
 

@@ -75,6 +75,15 @@ public final class GatewayProfile {
                                 equal("data_pool"),
                                 "value",
                                 new ArgumentConstraint.ValuePredicate(pool -> pool.matches("[\\w.-]{1,120}")))),
+                command(
+                        "osd pool application set",
+                        Map.of(
+                                "pool", equal(CONTROL_POOL),
+                                "app", equal(NAME),
+                                "key", equal("layout_done"),
+                                "value",
+                                        new ArgumentConstraint.ValuePredicate(
+                                                number -> number.matches("[0-9]{1,18}")))),
                 PROTECT_POOL);
     }
 

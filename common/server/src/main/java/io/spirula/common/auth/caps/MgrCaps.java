@@ -92,8 +92,9 @@ public final class MgrCaps {
         return switch (grant.name()) {
             case "read-only" -> List.of(MonMgrCapGrant.everything("r"));
             case "read-write" -> List.of(MonMgrCapGrant.everything("rw"));
-            // A migration to another pool checks the free space first.
-            case GatewayProfile.NAME -> List.of(MonMgrCapGrant.command("osd df"));
+            // A migration to another pool checks the free space first, and a probe asks whether the host may stop.
+            case GatewayProfile.NAME ->
+                List.of(MonMgrCapGrant.command("osd df"), MonMgrCapGrant.command("orch host ok-to-stop"));
             case "crash" -> List.of(MonMgrCapGrant.command("crash post"));
             case "rbd" -> List.of(MonMgrCapGrant.module("rbd_support", grant.arguments(), "rw"));
             case "rbd-read-only" -> List.of(MonMgrCapGrant.module("rbd_support", grant.arguments(), "r"));

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** A stand-in for the manager that has no address and no commands, and whose reports are empty. */
+/** The manager of a monitor that runs without one. It has no address and no commands, and its reports are empty. */
 public final class AbsentManager implements MonToMgrInterface {
     public static final MonToMgrInterface.Factory FACTORY = (link, context) -> new AbsentManager();
 
@@ -37,7 +37,7 @@ public final class AbsentManager implements MonToMgrInterface {
     @Override
     public void run(
             CommandInvocation call, Predicate<Map<String, String>> allowed, Consumer<CommandHandlerResult> reply) {
-        throw new AssertionError("this command needs the real manager: " + call.prefix());
+        throw new IllegalStateException("this command needs a manager: " + call.prefix());
     }
 
     @Override
