@@ -43,6 +43,7 @@ import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.GatewayStorageLayer;
 import io.spirula.rgw.storage.JournalBacklog;
 import io.spirula.rgw.store.GatewayStore;
+import io.spirula.rgw.store.rados.RadosStore;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.OpenZone;
 import java.io.IOException;
@@ -63,6 +64,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -102,7 +104,9 @@ public final class GatewayServer implements AutoCloseable {
     private final List<HttpServer> frontends = new ArrayList<>();
     private final List<TlsCertificate> certificates = new CopyOnWriteArrayList<>();
     private final ConnectionAdmission connections;
+    private final String host;
     private final PeriodicTasks tasks;
+    private final LongAdder requests = new LongAdder();
     private final S3ServiceOptions options;
     private @Nullable GatewayConsole console;
     private @Nullable BlockingHttpPort consoleServer;
@@ -112,7 +116,9 @@ public final class GatewayServer implements AutoCloseable {
             OpenZone zone,
             HttpZoneTransport otherZones,
             GatewaySettings settings,
-            long heapBytes) {
+            long heapBytes,
+            String host) {
+        this.host = host;
         this.reactor = reactors.getFirst().reactor();
         this.site = zone.site();
         this.otherZones = otherZones;
@@ -148,8 +154,11 @@ public final class GatewayServer implements AutoCloseable {
         if (gateway.storage().backlog().isPresent()) {
             countBacklogs();
         }
-        site.start();
-        replication.start();
+        boolean isReadOnly = gateway.store().isReadOnly();
+        if (!isReadOnly) {
+            site.start();
+            replication.start();
+        }
         var encryptAll = new EncryptAllRecord(gateway.store().table(GatewayMetadata.ROOT));
         gateway.background()
                 .start(
@@ -162,16 +171,14 @@ public final class GatewayServer implements AutoCloseable {
                     PackedBodyCache.LIFETIME,
                     () -> CompletableFuture.runAsync(bodies::expire, reactor));
         }
-        tasks.repeat(KEY_UPKEEP, KeyRingUpkeep.PERIOD, site.keyUpkeep()::run);
         kafka = new KafkaSender(reactor, EVENT_TIMEOUT);
         blockedTopics = new BlockedTopics(
                 new NotificationSender(reactor, EVENT_TIMEOUT, kafka, settings.allowedEndpoints()), reactor.clock());
         NotificationEventQueue events = new NotificationEventQueue(
                 gateway.metadata(), gateway.storage(), gateway.ids(), gateway.background(), blockedTopics);
         gateway.storage().observe(events);
-        tasks.start(settings, events);
-        if (settings.service().usageLog()) {
-            tasks.repeat("write the usage log", settings.service().usagePeriod(), this::flushUsage);
+        if (!isReadOnly) {
+            startUpkeep(settings, events);
         }
         for (GatewayReactor other : reactors.subList(1, reactors.size())) {
             ReactorLink toMain = new ReactorLink(other.reactor(), reactor);
@@ -181,6 +188,17 @@ public final class GatewayServer implements AutoCloseable {
             layer.metadata().multisite().connect(callbacks);
             S3Service s3 = service.onReactor(layer, other.reactor(), authenticator(layer));
             serveOn(other.reactor(), layer, s3, toMain, settings);
+        }
+    }
+
+    private void startUpkeep(GatewaySettings settings, NotificationEventQueue events) {
+        tasks.repeat(KEY_UPKEEP, KeyRingUpkeep.PERIOD, site.keyUpkeep()::run);
+        tasks.start(settings, events);
+        if (gateway.store() instanceof RadosStore store) {
+            tasks.startMoves(store, requests::sum);
+        }
+        if (settings.service().usageLog()) {
+            tasks.repeat("write the usage log", settings.service().usagePeriod(), this::flushUsage);
         }
     }
 
@@ -259,9 +277,15 @@ public final class GatewayServer implements AutoCloseable {
         layer.storage().computeOn(threads);
         layer.storage().limitPuts(settings.maxPutBytes());
         layer.enableCache();
+        ClusterProbe cluster = layer.store() instanceof RadosStore store
+                ? new ClusterProbe(store, layer.storage().pools(), host)
+                : null;
         HealthEndpoint health = new HealthEndpoint(
-                layer.store(), addressing, settings.healthDisablingFile(), threads, layer.background());
-        routers.put(own, new RequestRouter(layer.store(), layer.denials(), layer.usageLog(), health, s3, site, toMain));
+                layer.store(), cluster, addressing, settings.healthDisablingFile(), threads, layer.background());
+        routers.put(
+                own,
+                new RequestRouter(
+                        layer.store(), layer.denials(), layer.usageLog(), health, s3, site, toMain, requests));
     }
 
     /** Adds what all reactors have counted to the usage log. Must be called on the main reactor. */
@@ -285,12 +309,12 @@ public final class GatewayServer implements AutoCloseable {
     /** Opens a gateway whose objects, rules and credentials have a clock of their own. */
     public static CompletableFuture<GatewayServer> open(
             List<GatewayReactor> reactors, GatewaySettings settings, Clock clock) {
-        return open(reactors, settings, clock, Runtime.getRuntime().maxMemory());
+        return open(reactors, settings, clock, Runtime.getRuntime().maxMemory(), HostName.brief());
     }
 
-    /** Opens a gateway that may use only {@code heapBytes} of the heap. */
+    /** Opens a gateway that may use only {@code heapBytes} of the heap, on the host with a name. */
     static CompletableFuture<GatewayServer> open(
-            List<GatewayReactor> reactors, GatewaySettings settings, Clock clock, long heapBytes) {
+            List<GatewayReactor> reactors, GatewaySettings settings, Clock clock, long heapBytes, String host) {
         NettyReactor reactor = reactors.getFirst().reactor();
         GatewayStore store = reactors.getFirst().store();
         HttpZoneTransport otherZones = new HttpZoneTransport(reactor, settings.verifyZones());
@@ -306,7 +330,7 @@ public final class GatewayServer implements AutoCloseable {
                                 .run(KEY_UPKEEP, zone.site().keyUpkeep()::replaceMasterKey)
                                 .thenApply(x -> zone)
                         : CompletableFuture.completedFuture(zone))
-                .thenApply(zone -> new GatewayServer(reactors, zone, otherZones, settings, heapBytes));
+                .thenApply(zone -> new GatewayServer(reactors, zone, otherZones, settings, heapBytes, host));
     }
 
     /** Starts to serve S3 on an address, with TLS if there is a certificate. Returns the port. */

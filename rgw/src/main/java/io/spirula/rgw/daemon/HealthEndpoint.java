@@ -17,12 +17,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Answers {@code /swift/healthcheck}, and MinIO's paths below {@code /minio/health}, with which load balancers and
  * orchestrators probe a gateway. Except for liveness and reads, the check fails while a standalone gateway cannot
- * write. Ceph: RGWGetHealthCheck.
+ * write. On a cluster, where a balancer has no better gateway to choose, only the paths about the cluster follow its
+ * state. Ceph: RGWGetHealthCheck.
  *
+ * @param cluster null for a standalone gateway
  * @param disablingFile the file whose existence makes the check fail, so that a balancer drains this gateway
  */
 record HealthEndpoint(
         GatewayStore store,
+        @Nullable ClusterProbe cluster,
         RequestTargetParser addressing,
         @Nullable Path disablingFile,
         WorkerThreads workers,
@@ -30,8 +33,9 @@ record HealthEndpoint(
     private static final String TASK = "pass the health check";
     private static final String LIVE = "/minio/health/live";
     private static final String READABLE = "/minio/health/cluster/read";
+    private static final String WRITABLE = "/minio/health/cluster";
     private static final Set<String> PATHS =
-            Set.of("/swift/healthcheck", LIVE, READABLE, "/minio/health/ready", "/minio/health/cluster");
+            Set.of("/swift/healthcheck", LIVE, READABLE, "/minio/health/ready", WRITABLE);
 
     /** Returns whether a request is a probe. Signed requests are for an object in a bucket of that name. */
     boolean serves(Request request) {
@@ -45,7 +49,9 @@ record HealthEndpoint(
 
     private boolean isProbe(Request request) {
         return request.isRead()
-                && request.rawQuery().isEmpty()
+                && (request.rawQuery().isEmpty()
+                        || request.path().startsWith(WRITABLE)
+                                && request.rawQuery().matches("maintenance=\\w*"))
                 && !request.headers().has("authorization")
                 && !addressing.hasBucketInHost(request);
     }
@@ -63,9 +69,21 @@ record HealthEndpoint(
     CompletableFuture<Response> answer(Request probe) {
         return switch (probe.path()) {
             case LIVE -> CompletableFuture.completedFuture(Response.of(200)); // A restart cures no full disk.
-            case READABLE -> answerByFile();
+            case READABLE -> aboutCluster(probe, cluster == null || cluster.isReadable(), this::answerByFile);
+            case WRITABLE ->
+                aboutCluster(probe, cluster == null || cluster.isWritable(), () -> ifWritable(this::answerByFile));
             default -> ifWritable(this::answerByFile);
         };
+    }
+
+    /** Answers whether the cluster serves, or with {@code maintenance=true} whether it would without this machine. */
+    private CompletableFuture<Response> aboutCluster(
+            Request probe, boolean serves, Supplier<CompletableFuture<Response>> healthy) {
+        if (probe.rawQuery().equals("maintenance=true")) {
+            return (cluster == null ? CompletableFuture.completedFuture(false) : cluster.mayStop())
+                    .thenApply(mayStop -> Response.of(mayStop ? 200 : 412));
+        }
+        return serves ? healthy.get() : CompletableFuture.completedFuture(Response.of(503));
     }
 
     /** Returns the answer of {@code healthy}, or status 503 if the store cannot write. Only the log has the reason. */

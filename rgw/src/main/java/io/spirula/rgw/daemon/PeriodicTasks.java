@@ -2,6 +2,7 @@ package io.spirula.rgw.daemon;
 
 import io.spirula.common.env.Reactor;
 import io.spirula.rgw.lifecycle.LifecycleWorker;
+import io.spirula.rgw.migration.BackgroundMover;
 import io.spirula.rgw.notification.NotificationEventQueue;
 import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.packer.PackMaintenance;
@@ -15,6 +16,7 @@ import io.spirula.rgw.storage.ObjectStorage;
 import io.spirula.rgw.storage.WorkDivision;
 import io.spirula.rgw.storage.WorkDivision.Role;
 import io.spirula.rgw.store.PlacementLease;
+import io.spirula.rgw.store.rados.RadosStore;
 import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Duration;
 import java.util.Collections;
@@ -24,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** The schedule of the tasks that a gateway repeats on its main reactor until it is closed. */
@@ -92,6 +95,15 @@ public final class PeriodicTasks implements AutoCloseable {
             var lifecycle = new LifecycleWorker(metadata, storage, ids, background, settings.lifecycleDay());
             repeat("apply lifecycle rules", lifecycle.period(), lifecycle::run);
         }
+    }
+
+    /** Starts the tasks of the {@link BackgroundMover}. */
+    public void startMoves(RadosStore store, LongSupplier requests) {
+        var mover = new BackgroundMover(
+                metadata, storage, ids, background, store, requests, BackgroundMover.UPLOAD_WAIT, () -> closed);
+        repeat(BackgroundMover.SWITCH, BackgroundMover.PERIOD, mover::switchPools);
+        repeat(BackgroundMover.MOVE, BackgroundMover.PERIOD, mover::moveToLayout);
+        repeat(BackgroundMover.RETURN, BackgroundMover.PERIOD, mover::emptyHandoffPool);
     }
 
     /** Keeps this gateway in a role while it can do the role's work. A failure only makes it do more of that work. */

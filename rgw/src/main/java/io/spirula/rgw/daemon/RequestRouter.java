@@ -10,12 +10,15 @@ import io.spirula.rgw.s3.S3Service;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.usage.UsageLog;
+import io.spirula.rgw.xml.ErrorDocument;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Passes the requests that arrive on one reactor to the health check, to S3 or to the replication.
  *
  * @param main the link to the main reactor, on which {@code site} runs
+ * @param requests counts the requests of all reactors, without the probes
  */
 record RequestRouter(
         GatewayStore store,
@@ -24,7 +27,8 @@ record RequestRouter(
         HealthEndpoint health,
         S3Service service,
         MultisiteAgent site,
-        ReactorLink main)
+        ReactorLink main,
+        LongAdder requests)
         implements HttpHandler {
     @Override
     public CompletableFuture<Response> handle(Request request) {
@@ -34,6 +38,12 @@ record RequestRouter(
         if (health.guards(request)) {
             return health.ifWritable(() -> service.handle(request));
         }
+        if (!request.isRead() && store.isReadOnly() && !request.method().equals("OPTIONS")) {
+            return CompletableFuture.completedFuture(ErrorDocument.of(
+                    S3Error.SERVICE_UNAVAILABLE.exception("The server lacks half of its disks, and serves only reads."),
+                    ""));
+        }
+        requests.increment();
         return MultisiteAgent.serves(request) ? serveZone(request) : service.handle(request);
     }
 

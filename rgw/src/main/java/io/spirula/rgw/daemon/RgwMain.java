@@ -16,12 +16,14 @@ import io.spirula.common.admin.DaemonLogControl;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
+import io.spirula.common.config.HostName;
 import io.spirula.common.config.OptionSupportCheck;
 import io.spirula.common.daemon.DaemonMainRunner;
 import io.spirula.common.daemon.DaemonOwner;
 import io.spirula.common.daemon.SecretOutput;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.types.EntityType;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
 import io.spirula.rgw.crypt.EncryptAllRecord;
@@ -33,6 +35,7 @@ import io.spirula.rgw.storage.User;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.file.FileStore;
+import io.spirula.rgw.store.rados.RadosStore;
 import io.spirula.rgw.zone.RealmMembership;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -246,7 +249,11 @@ public final class RgwMain {
                 StoreCalls.await(new EncryptAllRecord(store.table(GatewayMetadata.ROOT)).asDefaultOf(config));
         try (OpsLogWriter opsLog = openOpsLog();
                 GatewayServer gateway = StoreCalls.await(GatewayServer.open(
-                        all, GatewaySettings.of(effective, standalone, opsLog), reactor.clock(), program.heapBytes()));
+                        all,
+                        GatewaySettings.of(effective, standalone, opsLog),
+                        reactor.clock(),
+                        program.heapBytes(),
+                        HostName.brief(program.hostName())));
                 BackupSchedule backups = store instanceof FileStore files
                                 && !config.get(RGW_BACKUP_DIR).isEmpty()
                         ? new BackupSchedule(files.backups(), config, reactor.clock())
@@ -269,6 +276,11 @@ public final class RgwMain {
             changeover.closePorts();
             GatewayPorts ports = GatewayPorts.open(gateway, endpoints, config);
             hasListened = true;
+            for (GatewayReactor each : all) { // The start waits for absent OSDs, and requests do not.
+                if (each.store() instanceof RadosStore driver) {
+                    ClusterAccess.failFast(driver.client());
+                }
+            }
             watchHealth(gateway, rados, guessable, ports);
             logProxies(effective);
             reactor.execute(guessable::refresh);

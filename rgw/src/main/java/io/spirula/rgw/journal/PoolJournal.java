@@ -325,4 +325,10 @@ public record PoolJournal(
                         .exceptionallyCompose(FutureFailures.orElse(StoreException.Damaged.class, true))
                         .thenApply(exists -> exists ? LoopStep.next(count + 1) : LoopStep.last(count)));
     }
+
+    /** Returns the id of the bucket whose journal has a blob as its head, if it is one. */
+    public static Optional<String> bucketOfHead(String blobId) {
+        int start = blobId.indexOf('_') + 1;
+        return blobId.startsWith("jh", start) ? Optional.of(blobId.substring(start + 2)) : Optional.empty();
+    }
 }

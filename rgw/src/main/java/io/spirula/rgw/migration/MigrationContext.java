@@ -2,6 +2,7 @@ package io.spirula.rgw.migration;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.AttemptOutcome;
 import io.spirula.rgw.repair.RepairProgress;
@@ -25,7 +26,8 @@ record MigrationContext(
         IdGenerator ids,
         BackgroundTasks background,
         RadosStore store,
-        RepairProgress progress) {
+        RepairProgress progress,
+        MovePace pace) {
     /** Runs an action for each bucket that may have objects, and stops at the first failure. */
     CompletableFuture<Void> eachBucket(Function<Bucket, CompletableFuture<?>> action) {
         Function<List<Bucket>, CompletableFuture<?>> visit = page -> AsyncLoop.each(
@@ -41,8 +43,8 @@ record MigrationContext(
 
     /** Passes all moves that a plan needs to a visitor, a few at a time. */
     CompletableFuture<Void> scan(MigrationPlan plan, Function<List<PendingMove>, CompletableFuture<?>> visitor) {
-        return eachBucket(
-                        bucket -> new MisplacedDataScan(metadata, storage, ids, bucket, plan, progress, visitor).run())
+        return eachBucket(bucket ->
+                        new MisplacedDataScan(metadata, storage, ids, bucket, plan, progress, visitor).run(Bytes.EMPTY))
                 .thenCompose(x -> new MisplacedPackScan(metadata.buckets(), storage, ids, plan).run(progress, visitor));
     }
 
@@ -57,6 +59,7 @@ record MigrationContext(
             if (reason.isEmpty() || waited.compareTo(most) >= 0) {
                 return completedFuture(AttemptOutcome.done(reason.isEmpty()));
             }
+            pace.requireGoingOn();
             progress.say("waiting for " + reason);
             Duration pause = Duration.ofSeconds(Math.clamp(waited.toSeconds() / 4, 10, 300));
             return AsyncLoop.pause(store.reactor(), pause).thenApply(x -> AttemptOutcome.again());

@@ -1,5 +1,7 @@
 package io.spirula.rgw.migration;
 
+import io.spirula.common.deployment.LayoutRequest;
+import io.spirula.common.deployment.S3Pools;
 import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.NamedDocumentStore;
 import io.spirula.rgw.storage.StoragePools;
@@ -40,8 +42,25 @@ record MigrationPlan(StorageClassPlacement placement, String target) {
         } else {
             pools.put(storageClass, target);
         }
-        var after = new StorageClassPlacement(pools, isDefault ? target : present.defaultPool(), present.sources());
+        var after = new StorageClassPlacement(
+                pools, isDefault ? target : present.defaultPool(), present.sources(), present.request());
         return new MigrationPlan(after, target).with(left, SourceState.OPEN).with(Set.of(target), null);
+    }
+
+    /** Returns the plan for the manager's request, which also empties the pools that the manager has retired. */
+    static MigrationPlan of(StorageClassPlacement present, LayoutRequest request, List<String> retired) {
+        MigrationPlan plan = present.request() == request.number()
+                ? new MigrationPlan(present, request.pool())
+                : of(present, PoolMigration.STANDARD, request.pool());
+        StorageClassPlacement next = plan.with(
+                        retired.stream()
+                                .filter(pool -> !plan.placement.sources().containsKey(pool))
+                                .toList(),
+                        SourceState.OPEN)
+                .placement;
+        return new MigrationPlan(
+                new StorageClassPlacement(next.pools(), next.defaultPool(), next.sources(), request.number()),
+                request.pool());
     }
 
     /** Returns this plan with another state of some source pools, or without them if that is null. */
@@ -49,7 +68,8 @@ record MigrationPlan(StorageClassPlacement placement, String target) {
         SortedMap<String, SourceState> sources = new TreeMap<>(placement.sources());
         pools.forEach(pool -> sources.compute(pool, (name, old) -> state));
         return new MigrationPlan(
-                new StorageClassPlacement(placement.pools(), placement.defaultPool(), sources), target);
+                new StorageClassPlacement(placement.pools(), placement.defaultPool(), sources, placement.request()),
+                target);
     }
 
     String poolOf(String storageClass) {
@@ -81,7 +101,7 @@ record MigrationPlan(StorageClassPlacement placement, String target) {
     boolean isMisplaced(String storageClass, String place) {
         String from = GatewayPools.ofPlace(place);
         String to = poolOf(storageClass);
-        return !from.equals(to) && (to.equals(target) || isSource(from));
+        return !from.equals(to) && (to.equals(target) || isSource(from) || from.equals(S3Pools.HANDOFF));
     }
 
     /**

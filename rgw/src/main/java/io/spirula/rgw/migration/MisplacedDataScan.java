@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -57,21 +58,34 @@ record MisplacedDataScan(
     /** The number of entries whose moves are in memory at a time. One list of parts can take a megabyte. */
     private static final int BATCH = 64;
 
-    CompletableFuture<Void> run() {
+    /** The size of a page if only one key is wanted, which usually has one version. */
+    private static final int PAGE_OF_KEY = 16;
+
+    /** @param key the only key that is wanted; empty for all */
+    CompletableFuture<Void> run(Bytes key) {
         Table table = storage.store().table(bucket.table());
+        int max = key.isEmpty() ? PAGE : PAGE_OF_KEY;
+        Predicate<Bytes> isWanted = row -> key.isEmpty() || row.equals(key);
         return new BucketIndexRepair(metadata.multisite(), storage, ids, bucket, progress)
-                .eachDoubtful(Bytes.EMPTY, this::visitDoubtful)
-                .thenCompose(x -> ScanPosition.start(TableSection.PART)
-                        .eachPage(table, PAGE, page -> visit(page, part -> ofPart(table, part))))
+                .eachDoubtful(key, this::visitDoubtful)
+                .thenCompose(x -> new ScanPosition(TableSection.PART, key, Bytes.EMPTY)
+                        .eachPageWhile(
+                                table,
+                                max,
+                                part -> isWanted.test(part.row()),
+                                page -> visit(page, part -> ofPart(table, part))))
                 .thenCompose(x -> AsyncLoop.follow(
-                        ScanPosition.start(TableSection.VERSION),
-                        from -> table.scanVersions(from.row(), from.column(), PAGE)
-                                .thenCompose(page -> visit(unseen(page, from), this::ofVersion)
-                                        .thenApply(y -> Optional.ofNullable(page.next())))));
+                        new ScanPosition(TableSection.VERSION, key, Bytes.EMPTY),
+                        from -> table.scanVersions(from.row(), from.column(), max)
+                                .thenCompose(page -> visit(unseen(page, from, isWanted), this::ofVersion)
+                                        .thenApply(y -> Optional.ofNullable(page.next())
+                                                .filter(next -> isWanted.test(next.row()))))));
     }
 
-    private static List<Table.Entry> unseen(VersionPage page, ScanPosition from) {
-        return page.entries().stream().filter(entry -> !from.isAfter(entry)).toList();
+    private static List<Table.Entry> unseen(VersionPage page, ScanPosition from, Predicate<Bytes> isWanted) {
+        return page.entries().stream()
+                .filter(entry -> !from.isAfter(entry) && isWanted.test(entry.row()))
+                .toList();
     }
 
     private CompletableFuture<Void> visit(
@@ -94,10 +108,12 @@ record MisplacedDataScan(
         ObjectVersion version = new Decoder(entry.value()).get(ObjectVersion.CODEC);
         PackSlot slot = version.content().slot();
         if (slot != null) {
-            // Listings find the packs of the known source pools.
+            // Listings find the packs of the known source pools, and of the handoff pool.
             String place = slot.pack().place();
             return completedFuture(
-                    plan.isMisplaced(version.storageClass(), place) && !plan.isSource(GatewayPools.ofPlace(place))
+                    plan.isMisplaced(version.storageClass(), place)
+                                    && !plan.isSource(GatewayPools.ofPlace(place))
+                                    && !storage.store().isHandoff(place)
                             ? Optional.of(new MisplacedPackScan(metadata.buckets(), storage, ids, plan)
                                     .move(bucket.id(), slot.pack(), slot.length(), version.storageClass()))
                             : Optional.empty());
@@ -135,7 +151,9 @@ record MisplacedDataScan(
     }
 
     private CompletableFuture<?> visitDoubtful(DoubtfulObject doubt) {
-        if (doubt.blobs().stream().noneMatch(blob -> plan.retired().contains(GatewayPools.ofPlace(blob.place())))) {
+        if (doubt.blobs().stream()
+                .noneMatch(blob -> plan.retired().contains(GatewayPools.ofPlace(blob.place()))
+                        || storage.store().isHandoff(blob.place()))) {
             return CompletableFuture.allOf();
         }
         RecordedVersion recorded = doubt.recorded();

@@ -60,7 +60,7 @@ record MisplacedPackScan(BucketRegistry buckets, ObjectStorage storage, IdGenera
                         })));
     }
 
-    private CompletableFuture<Optional<PendingMove>> examine(BlobAddress pack) {
+    CompletableFuture<Optional<PendingMove>> examine(BlobAddress pack) {
         PackStore packs = new PackStore(storage.store());
         boolean isRetired = plan.retired().contains(GatewayPools.ofPlace(pack.place()));
         return packs.state(pack)

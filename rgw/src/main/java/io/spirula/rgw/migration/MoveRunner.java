@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs moves as fast as their pools have room, and reports the progress. */
@@ -57,13 +59,21 @@ final class MoveRunner {
 
     /** Moves all misplaced data that one scan finds. */
     CompletableFuture<Outcomes> pass(MigrationPlan plan) {
+        return pass(plan, visitor -> context.scan(plan, visitor));
+    }
+
+    /** @param scan passes moves to a visitor, a few at a time */
+    CompletableFuture<Outcomes> pass(
+            MigrationPlan plan,
+            Function<Function<List<PendingMove>, CompletableFuture<?>>, CompletableFuture<Void>> scan) {
         Outcomes outcomes = new Outcomes();
-        return context.scan(plan, moves -> {
+        return scan.apply(moves -> {
+                    context.pace().requireGoingOn();
                     Queue<PendingMove> left = new ArrayDeque<>(moves);
                     return AsyncLoop.whileTrue(() -> left.isEmpty()
                             ? completedFuture(false)
                             : admit(plan, left)
-                                    .thenCompose(batch -> AsyncLoop.each(batch, PARALLEL, move -> run(move, outcomes)))
+                                    .thenCompose(batch -> run(batch, outcomes))
                                     .thenApply(x -> true));
                 })
                 .thenApply(x -> {
@@ -72,6 +82,26 @@ final class MoveRunner {
                     }
                     return outcomes;
                 });
+    }
+
+    /** Runs moves. Beside clients, it runs one at a time, and then rests for as long as that has taken. */
+    private CompletableFuture<Void> run(List<PendingMove> moves, Outcomes outcomes) {
+        Queue<PendingMove> left = new ArrayDeque<>(moves);
+        return AsyncLoop.whileTrue(() -> {
+            context.pace().requireGoingOn();
+            if (!context.pace().hasClients()) {
+                List<PendingMove> some = Stream.generate(left::poll)
+                        .limit(Math.min(left.size(), 4 * PARALLEL))
+                        .toList();
+                return AsyncLoop.each(some, PARALLEL, move -> run(move, outcomes))
+                        .thenApply(x -> !left.isEmpty());
+            }
+            long startNanos = clock.nanoTime();
+            return run(left.remove(), outcomes)
+                    .thenCompose(x ->
+                            AsyncLoop.pause(context.store().reactor(), Duration.ofNanos(clock.nanoTime() - startNanos)))
+                    .thenApply(x -> !left.isEmpty());
+        });
     }
 
     /** Takes as many moves as have room. Waits for the collection of moved data until the first one has. */

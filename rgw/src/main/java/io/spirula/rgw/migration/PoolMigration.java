@@ -7,6 +7,7 @@ import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.AttemptOutcome;
 import io.spirula.librados.AsyncRados;
 import io.spirula.librados.ClusterAccess;
+import io.spirula.librados.RadosException;
 import io.spirula.rgw.repair.RepairProgress;
 import io.spirula.rgw.storage.GatewayMetadata;
 import io.spirula.rgw.storage.IdGenerator;
@@ -43,6 +44,7 @@ public final class PoolMigration {
     /** The usual time for uploads that have begun in the old pool. */
     public static final Duration UPLOAD_WAIT = Duration.ofMinutes(15);
 
+    private static final int LATE_UPLOAD_FACTOR = 10;
     private static final int MOST_PASSES = 5;
 
     private final MigrationContext context;
@@ -86,12 +88,20 @@ public final class PoolMigration {
         if (!GatewayPools.mayHoldBlobs(pool)) {
             throw new StoreException("the pool '" + pool + "' cannot hold the data of objects");
         }
-        var context =
-                new MigrationContext(metadata, storage, ids, background, store, new RepairProgress(ids.clock(), lines));
+        var context = new MigrationContext(
+                metadata, storage, ids, background, store, new RepairProgress(ids.clock(), lines), MovePace.FULL);
         return AsyncLoop.pause(store.reactor(), Duration.ZERO)
                 .thenCompose(x -> storage.pools().refresh())
                 .thenCompose(present ->
                         new PoolMigration(context, present, MigrationPlan.of(present, storageClass, pool)).survey());
+    }
+
+    /** Empties the sources of a plan that is stored already. */
+    static CompletableFuture<Void> drain(MigrationContext context, MigrationPlan stored, Duration uploadWait) {
+        return stored.sources().isEmpty()
+                ? CompletableFuture.allOf()
+                : new PoolMigration(context, stored.placement(), stored)
+                        .drain(uploadWait, uploadWait.multipliedBy(LATE_UPLOAD_FACTOR));
     }
 
     private CompletableFuture<PoolMigration> survey() {
@@ -140,7 +150,8 @@ public final class PoolMigration {
     public CompletableFuture<Void> run(Duration uploadWait) {
         return AsyncLoop.pause(context.store().reactor(), Duration.ZERO)
                 .thenCompose(x -> switchPools())
-                .thenCompose(x -> plan.sources().isEmpty() ? CompletableFuture.allOf() : drain(uploadWait))
+                .thenCompose(
+                        x -> plan.sources().isEmpty() ? CompletableFuture.allOf() : drain(uploadWait, Duration.ZERO))
                 .thenCompose(x -> ClusterAccess.latestOsdMap(context.store().client()))
                 .thenCompose(this::report);
     }
@@ -197,7 +208,8 @@ public final class PoolMigration {
         }
     }
 
-    private CompletableFuture<Void> drain(Duration uploadWait) {
+    /** @param lateUploadWait the time in which uploads may copy their pieces out of the closed pools */
+    private CompletableFuture<Void> drain(Duration uploadWait, Duration lateUploadWait) {
         MoveRunner runner = new MoveRunner(context, survey.bytes());
         RetiredPools retired = new RetiredPools(context, plan.retired());
         long startNanos = ids.clock().nanoTime();
@@ -209,6 +221,7 @@ public final class PoolMigration {
                                 uploadWait.minusNanos(ids.clock().nanoTime() - startNanos)))
                         .thenCompose(x -> advance(plan.with(retired.pools(), SourceState.CLOSED)));
         return closed.thenCompose(x -> awaitGateways("to stop writing to the old pool"))
+                .thenCompose(x -> retired.awaitUploads(lateUploadWait))
                 .thenCompose(x -> storage.pools().moveMetadataCopy())
                 .thenCompose(x -> AsyncLoop.retry(number -> moveTheRest(runner, retired, number)))
                 .thenCompose(x -> advance(plan.with(plan.sources(), null).with(retired.pools(), SourceState.EMPTY)));

@@ -33,6 +33,15 @@ public record PackSlot(BlobAddress pack, int number, int offset, int length) {
     private static final Pattern PACK_ID = Pattern.compile("[^_]*_p\\p{XDigit}{16}");
     private static final Pattern SLOT_ID = Pattern.compile(PACK_ID.pattern() + "-\\d{1,5}");
 
+    /** The size in bytes of the longest body. */
+    public static final int MAX_LENGTH = 0xffff;
+
+    public PackSlot {
+        if (length > MAX_LENGTH) {
+            throw new IllegalArgumentException("no slot holds " + length + " bytes");
+        }
+    }
+
     /** Returns the id of a new pack of a bucket, given at least 16 random hexadecimal digits. */
     public static String newPackId(String bucketId, String random) {
         return BlobOwner.idPrefix(bucketId) + "p" + random.substring(0, RANDOM_DIGITS);

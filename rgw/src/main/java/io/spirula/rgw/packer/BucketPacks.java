@@ -44,9 +44,9 @@ record BucketPacks(ObjectStorage storage, IdGenerator ids, String bucketId, Pack
         return ClockGuard.isPending(until, settings().lease(), now());
     }
 
-    /** Returns the placement target in which a version belongs. */
+    /** Returns the placement target for a new pack with a version. */
     String placeOf(ObjectVersion version) {
-        return storage.pools().placement().place(version.storageClass());
+        return storage.pools().placeForWrites(version.storageClass());
     }
 
     /** Throws {@link StoreException.Full} if a placement target is known to be full. */

@@ -93,7 +93,10 @@ public record PackMaintenance(BucketRegistry buckets, ObjectStorage storage, IdG
                         : CompletableFuture.allOf())
                 .thenCompose(unused -> new MarkPass(bucket, evenIfNotDue).run());
         return marks.handle((unused, error) -> true)
-                .thenCompose(unused -> new PackQueuePass(bucket, evenIfNotDue).run())
+                // A compaction into the handoff pool could not remove the old packs.
+                .thenCompose(unused -> storage.pools().isHandingOff()
+                        ? CompletableFuture.allOf()
+                        : new PackQueuePass(bucket, evenIfNotDue).run().thenAccept(done -> {}))
                 .thenCompose(unused -> marks);
     }
 }

@@ -78,8 +78,9 @@ public final class JournalScrub {
         return metadata.division()
                 .each(
                         Role.COMMON,
-                        bucket -> ClockGuard.isPending(
-                                        next.getOrDefault(bucket.id(), Instant.EPOCH), PERIOD, ids.steadyNow())
+                        bucket -> storage.pools().isHandingOff()
+                                        || ClockGuard.isPending(
+                                                next.getOrDefault(bucket.id(), Instant.EPOCH), PERIOD, ids.steadyNow())
                                 ? CompletableFuture.allOf()
                                 : runIfDue(bucket));
     }

@@ -16,15 +16,18 @@ import io.spirula.rgw.checksum.RunningChecksum;
 import io.spirula.rgw.crypt.ChunkCipher;
 import io.spirula.rgw.crypt.StreamEncryptor;
 import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.pack.PackSlot;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.BufferRetention;
 import io.spirula.rgw.stream.WorkerPool;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,10 +37,12 @@ import org.jspecify.annotations.Nullable;
  * <p>The blob's id is {@linkplain BlobReservations reserved}, so that a failed upload leaks no data. Its first piece
  * precedes the others, because only that one is searched for. Its last piece follows all others, so the version that it
  * records is complete.
+ *
+ * <p>If the pool refuses a piece, the upload moves to the pool that takes writes now, and the client notices nothing.
  */
 final class BlobWriter {
-    /** The largest object whose data is stored inline in the bucket index. */
-    static final int INLINE_BYTES = 16 << 10;
+    private static final int INLINE_BYTES = 16 << 10;
+    private static final int WIDE_INLINE_BYTES = PackSlot.MAX_LENGTH;
 
     private static final long MAX_BYTES = ObjectStorage.MAX_PUT_BYTES;
     /** The maximum number of piece writes in flight per upload, if the memory budget allows them. */
@@ -64,7 +69,7 @@ final class BlobWriter {
     private final IdGenerator names;
     private final String bucketId;
     private final Bytes key;
-    private final String place;
+    private final String storageClass;
     private final ByteSource source;
     private final boolean encrypts;
     private final RunningChecksum md5 = ChecksumAlgorithm.MD5.start();
@@ -89,6 +94,12 @@ final class BlobWriter {
 
     /** Whether the write of a piece has failed, and so may still arrive. */
     private boolean hasFailedWrite;
+    /** The reason why the pool has refused a piece, until the upload has moved. */
+    private StoreException.@Nullable Unavailable refusal;
+
+    /** The data of the refused pieces, by their numbers. The window bounds them. */
+    private final Map<Long, Bytes> refused = new HashMap<>();
+
     /** The piece writes in flight, oldest first. */
     private final Queue<CompletableFuture<Void>> writes = new ArrayDeque<>();
 
@@ -107,8 +118,16 @@ final class BlobWriter {
         this.names = names;
         this.bucketId = bucketId;
         this.key = key;
-        this.place = store.placement().place(storageClass);
+        this.storageClass = storageClass;
         this.source = cipher == null ? source : new StreamEncryptor(cipher, source, this::observePlaintext);
+    }
+
+    /**
+     * Returns the size of the largest object that is stored inline in the bucket index, and then in a pack. In a blob
+     * of its own, an object of less than two wide stripes would waste parity, and occupy all disks for its write.
+     */
+    static int inlineBytes(int stripeBytes) {
+        return stripeBytes <= INLINE_BYTES ? INLINE_BYTES : Math.min(WIDE_INLINE_BYTES, 2 * stripeBytes);
     }
 
     /** Adds a chunk of an encrypted upload to its MD5. One batch is hashed while the next one arrives. */
@@ -138,12 +157,16 @@ final class BlobWriter {
      * @param expectedLength the stream's length, or -1 if it is not known
      * @param inlineLimit the size in bytes up to which the data is returned instead of being written to a blob
      * @param use {@linkplain ReceivedBlob#finish finishes} the blob, and commits it. If it fails, the data is removed.
+     *     It runs again if the blob has to move to another pool first.
      */
     <T> CompletableFuture<T> write(
             long expectedLength, int inlineLimit, Function<WriteResult, CompletableFuture<T>> use) {
         return write(expectedLength, inlineLimit).thenCompose(written -> {
             ReceivedBlob blob = written.blob;
-            CompletableFuture<T> used = FutureFailures.attempt(() -> use.apply(written));
+            CompletableFuture<T> used = FutureFailures.attempt(() -> use.apply(written))
+                    .exceptionallyCompose(error -> blob == null || refusal == null
+                            ? failedFuture(error)
+                            : blob.moveIfRefused().thenCompose(x -> use.apply(written)));
             return blob == null
                     ? used
                     : used.thenApply(result -> {
@@ -162,7 +185,7 @@ final class BlobWriter {
                         ? digest(piece.toBytes())
                                 .thenApply(y -> new WriteResult(
                                         size, md5.value().hex(), piece.toBytes().compact(), null))
-                        : reservations.reserve(bucketId, place).thenCompose(id -> writeBlob(expectedLength, id)))
+                        : writeBlob(expectedLength, store.placeForWrites(storageClass)))
                 .whenComplete((written, error) -> {
                     plaintext.release();
                     PooledBuffer.discard(rest);
@@ -175,7 +198,12 @@ final class BlobWriter {
         return encrypts ? ChunkCipher.sealedLength(length) : length;
     }
 
-    private CompletableFuture<WriteResult> writeBlob(long expectedLength, BlobReservations.ReservedId id) {
+    private CompletableFuture<WriteResult> writeBlob(long expectedLength, String place) {
+        return reservations.reserve(bucketId, place).thenCompose(id -> writeBlob(expectedLength, place, id));
+    }
+
+    private CompletableFuture<WriteResult> writeBlob(
+            long expectedLength, String place, BlobReservations.ReservedId id) {
         long expected = stored(expectedLength < 0 ? MAX_BYTES : expectedLength);
         StreamBuffers.Reservation memory = store.memory().upload(BlobStore.PIECE_BYTES, expected);
         int pieceBytes = memory.pieceBytes();
@@ -188,27 +216,26 @@ final class BlobWriter {
             piece.add(begun);
         }
         ReceivedBlob blob = new ReceivedBlob(planned, id, memory);
-        return FutureFailures.attempt(() -> stream(planned, blob.uncommitted, memory))
+        return FutureFailures.attempt(() -> stream(blob, memory))
                 .thenCompose(x -> digested)
                 .thenApply(x -> new WriteResult(size, md5.value().hex(), Bytes.EMPTY, blob))
                 .exceptionallyCompose(error -> blob.abandon(error).thenCompose(x -> failedFuture(error)));
     }
 
     /** Reads the stream to its end, and starts the write of each piece but the last. */
-    private CompletableFuture<Void> stream(
-            BlobRef planned, UncommittedData uncommitted, StreamBuffers.Reservation memory) {
-        int pieceBytes = planned.pieceBytes();
+    private CompletableFuture<Void> stream(ReceivedBlob blob, StreamBuffers.Reservation memory) {
+        int pieceBytes = blob.planned.pieceBytes();
         return AsyncLoop.whileTrue(() -> fill(pieceBytes, true).thenCompose(y -> {
             S3Error.ENTITY_TOO_LARGE.throwIf(size > MAX_BYTES);
-            uncommitted.checkDeadline();
+            blob.uncommitted.checkDeadline();
             // Pieces are digested and written while the next one arrives.
             CompletableFuture<Void> digest = digest(piece.toBytes());
             if (ended && rest.isEmpty()) {
                 return CompletableFuture.completedFuture(false);
             }
-            return awaitWriteSlot(memory).thenApply(z -> {
-                track(CompletableFuture.allOf(writePiece(planned, Map.of()), digest), memory);
-                beginPiece(Math.clamp(planned.length() - storedSize, 0, pieceBytes));
+            return awaitWriteSlot(memory).thenCompose(z -> blob.moveIfRefused()).thenApply(z -> {
+                track(CompletableFuture.allOf(writePiece(blob.planned, Map.of()), digest), memory);
+                beginPiece(Math.clamp(blob.planned.length() - storedSize, 0, pieceBytes));
                 return true;
             });
         }));
@@ -216,10 +243,10 @@ final class BlobWriter {
 
     /** The upload's blob. It holds the upload's memory until it is durable or abandoned. */
     final class ReceivedBlob {
-        private final BlobRef planned;
-        private final BlobReservations.ReservedId id;
         private final StreamBuffers.Reservation memory;
-        private final UncommittedData uncommitted;
+        private BlobRef planned;
+        private BlobReservations.ReservedId id;
+        private UncommittedData uncommitted;
         private boolean hasRecord;
         private boolean isDurable;
 
@@ -231,7 +258,7 @@ final class BlobWriter {
         }
 
         BlobRef ref() {
-            return new BlobRef(place, planned.id(), storedSize, planned.pieceBytes());
+            return new BlobRef(planned.place(), planned.id(), storedSize, planned.pieceBytes());
         }
 
         /**
@@ -242,6 +269,7 @@ final class BlobWriter {
         CompletableFuture<UncommittedData> finish(@Nullable ObjectVersion version) {
             return written()
                     .thenCompose(x -> {
+                        requireNoRefusal();
                         hasRecord = version != null && store.driver().repair().isPresent();
                         if (piece.size() > 0) {
                             track(
@@ -255,14 +283,58 @@ final class BlobWriter {
                                                                     new RecordedVersion(version, Bytes.EMPTY)))),
                                     memory);
                         }
-                        piece.release();
                         return written();
                     })
                     .thenApply(x -> {
+                        if (refusal != null) {
+                            refused.remove(--pieces); // The last piece has the version, which names the blob.
+                        }
+                        requireNoRefusal();
+                        piece.release();
                         isDurable = true;
                         memory.release();
                         return uncommitted;
                     });
+        }
+
+        private void requireNoRefusal() {
+            if (refusal != null) {
+                throw refusal;
+            }
+        }
+
+        /**
+         * Writes the pieces so far again as another blob, if the pool has refused one. The first blob is left to
+         * garbage collection, like that of a gateway that has died.
+         */
+        private CompletableFuture<Void> moveIfRefused() {
+            return refusal == null ? CompletableFuture.allOf() : written().thenCompose(x -> move());
+        }
+
+        private CompletableFuture<Void> move() {
+            BlobRef old = planned;
+            String place = store.placeForWrites(storageClass);
+            if (store.driver().isSamePool(place, old.place())) {
+                requireNoRefusal();
+            }
+            return reservations.reserve(bucketId, place).thenCompose(next -> {
+                planned = new BlobRef(place, next.id(), old.length(), old.pieceBytes());
+                id = next;
+                uncommitted = new UncommittedData(next.id(), next.deadline(), names);
+                hasRecord = false;
+                refusal = null;
+                return AsyncLoop.each(() -> LongStream.range(0, pieces).iterator(), (Long index) -> copy(old, index))
+                        .thenRun(() -> hasFailedWrite = false);
+            });
+        }
+
+        private CompletableFuture<Void> copy(BlobRef old, long index) {
+            Bytes kept = refused.remove(index);
+            return (kept != null
+                            ? completedFuture(kept)
+                            : store.blobs(old.place()).read(old.id(), index, 0, old.pieceBytes()))
+                    .thenCompose(data -> planned.owner(bucketId, key)
+                            .write(store.driver(), planned.address(), index, data, Map.of()));
         }
 
         /** Frees the memory of a failed upload, and removes its data now, because the space may be needed. */
@@ -297,7 +369,7 @@ final class BlobWriter {
                     .thenCompose(held -> !held || pieces == 0
                             ? completedFuture(held)
                             : hasFailedWrite && pieces > 1
-                                    ? store.blobs(place)
+                                    ? store.blobs(planned.place())
                                             .remove(planned.id(), 1, pieces)
                                             .thenApply(x -> false)
                                     : SharedData.removeUnused(store.driver(), ref()));
@@ -318,7 +390,16 @@ final class BlobWriter {
                         .call(
                                 data.size(),
                                 () -> blob.owner(bucketId, key)
-                                        .write(store.driver(), blob.address(), index, data, attributes)));
+                                        .write(store.driver(), blob.address(), index, data, attributes))
+                        .exceptionallyCompose(error -> {
+                            if (!(Futures.cause(error) instanceof StoreException.Unavailable reason)) {
+                                return failedFuture(error);
+                            }
+                            hasFailedWrite = true;
+                            refusal = reason;
+                            refused.put(index, Bytes.wrap(data.toArray()));
+                            return CompletableFuture.allOf();
+                        }));
     }
 
     /**

@@ -84,7 +84,12 @@ public record BucketJournal(
                                 ids.steadyNow())));
     }
 
-    /** Returns the journal that gets the appends. It is in the pool of the storage class STANDARD. */
+    /** Returns the journal that gets the appends: the current one, or one in the handoff pool in its place. */
+    CompletableFuture<PoolJournal> writable() {
+        return pools.recent().thenApply(placement -> in(store.writablePlace(placement.place("STANDARD"))));
+    }
+
+    /** Returns the journal with the checkpoint. It is in the pool of the storage class STANDARD. */
     public CompletableFuture<PoolJournal> current() {
         return pools.recent().thenApply(placement -> in(placement.place("STANDARD")));
     }
@@ -144,7 +149,7 @@ public record BucketJournal(
 
     /** Appends the states of as many of the first versions as fit into one batch. */
     CompletableFuture<Written> write(List<Update> updates, Instant coveredUntil) {
-        return current()
+        return writable()
                 .thenCompose(journal -> journal.find()
                         // A deleted bucket must not get a journal again.
                         .thenCompose(found -> found.map(CompletableFuture::completedFuture)
@@ -221,12 +226,14 @@ public record BucketJournal(
 
     /** Merges the segments that are due, and writes the first checkpoint. */
     public CompletableFuture<Void> compact() {
-        return current()
+        return writable()
                 .thenCompose(journal -> new JournalCompaction(journal)
                         .merge(false)
                         .thenCompose(x -> journal.find())
                         .thenCompose(
-                                found -> found.filter(basis -> !basis.status().isComplete())
+                                // The journal in the handoff pool has only the changes of an outage.
+                                found -> found.filter(basis -> !basis.status().isComplete()
+                                                        && !store.isHandoff(journal.place()))
                                                 .isPresent()
                                         ? checkpoint(journal, false)
                                         : completedFuture(false)))
@@ -246,6 +253,77 @@ public record BucketJournal(
                                                 ? CompletableFuture.allOf()
                                                 : open(journal).thenCompose(x -> compact()))))
                 .exceptionallyCompose(FutureFailures.on(DamagedJournalException.class, this::rewrite));
+    }
+
+    /** Enters the changes of an outage into the current journal, and removes the one in another placement target. */
+    public CompletableFuture<Void> absorb(String place) {
+        PoolJournal other = in(place);
+        return other.find()
+                .thenCompose(found -> found.isEmpty()
+                        ? CompletableFuture.allOf()
+                        : JournalReader.open(List.of(other), StoreRepair.RowRange.ALL)
+                                .thenCompose(reader -> reader.eachPage(this::absorb))
+                                .thenCompose(x -> other.remove(found.get()))
+                                .thenCompose(x -> compact()))
+                .exceptionallyCompose(FutureFailures.on(DamagedJournalException.class, this::rewrite));
+    }
+
+    /** Appends garbage as it is, and versions as the index has them now, because they may have changed again. */
+    private CompletableFuture<Void> absorb(List<JournalEntry> page) {
+        List<JournalEntry> left = new ArrayList<>(page);
+        return AsyncLoop.whileTrue(() -> left.isEmpty()
+                ? completedFuture(false)
+                : current()
+                        .thenCompose(journal -> open(journal).thenCompose(basis -> {
+                            List<JournalEntry> batch = firstBatch(left);
+                            return present(batch)
+                                    .thenCompose(entries -> journal.append(basis, entries, Instant.EPOCH))
+                                    .thenCompose(appended -> {
+                                        batch.removeIf(entry -> appended.keys().contains(entry.key()));
+                                        return appended.needsUpkeep()
+                                                        && basis.status().isComplete()
+                                                ? new JournalCompaction(journal).merge(false)
+                                                : completedFuture(false);
+                                    })
+                                    .thenApply(x -> true);
+                        })));
+    }
+
+    /** Returns a view of as many of the first entries as fit into one batch. */
+    private static List<JournalEntry> firstBatch(List<JournalEntry> entries) {
+        int count = 1;
+        for (long bytes = entries.getFirst().size(); count < entries.size(); count++) {
+            bytes += entries.get(count).size();
+            if (bytes > BATCH_BYTES) {
+                break;
+            }
+        }
+        return entries.subList(0, count);
+    }
+
+    private CompletableFuture<List<JournalEntry>> present(List<JournalEntry> entries) {
+        Map<VersionName, Instant> times = new LinkedHashMap<>();
+        List<JournalEntry> present = new ArrayList<>();
+        for (JournalEntry entry : entries) {
+            if (!JournaledGarbage.isGarbage(entry)) {
+                times.put(new VersionName(entry.key(), entry.name()), entry.time());
+            } else {
+                present.add(entry);
+            }
+        }
+        Instant start = ids.steadyNow();
+        return VersionState.read(index(), times.keySet()).thenApply(states -> {
+            for (VersionState state : states) {
+                Bytes mark = state.mark();
+                // A later time would make the mark of a paused commit look stale, and an earlier one expire a
+                // tombstone.
+                present.add(state.toEntry(
+                        mark != null
+                                ? VersionName.timeOf(mark)
+                                : state.version() == null ? start : times.getOrDefault(state.name(), start)));
+            }
+            return present;
+        });
     }
 
     /** Writes the journal again if it has a head in another pool than the current one. */

@@ -146,7 +146,15 @@ public final class BucketObjects {
                 1,
                 length,
                 upload -> writer(key, draft.storageClass(), upload.limit(body), cipher)
-                        .write(length, BlobWriter.INLINE_BYTES, data -> insert(key, draft, data, condition, yields)));
+                        .write(
+                                length,
+                                inlineBytes(draft.storageClass()),
+                                data -> insert(key, draft, data, condition, yields)));
+    }
+
+    private int inlineBytes(String storageClass) {
+        return BlobWriter.inlineBytes(
+                store.driver().stripeBytes(store.placement().place(storageClass)));
     }
 
     /**
@@ -303,7 +311,7 @@ public final class BucketObjects {
      * @throws StoreException.Full if the bucket's index or the storage class is full
      */
     void requireSpace(String storageClass) {
-        store.driver().requireSpace(bucket.table(), store.placement().place(storageClass));
+        store.driver().requireSpace(bucket.table(), store.placeForWrites(storageClass));
     }
 
     BlobWriter writer(Bytes key, String storageClass, ByteSource body, @Nullable ChunkCipher cipher) {

@@ -151,7 +151,7 @@ public final class JournalBacklog {
                                 || since.plus(SHORTEST_REBUILD).isAfter(clock.steadyNow())
                         ? CompletableFuture.allOf()
                         : journals.apply(bucketId)
-                                .current()
+                                .writable()
                                 .thenCompose(PoolJournal::find)
                                 .thenAccept(found -> {
                                     if (found.filter(head ->

@@ -41,6 +41,11 @@ record ObjectDataContext(
         return placements.get();
     }
 
+    /** See {@link StoragePools#placeForWrites}. */
+    String placeForWrites(String storageClass) {
+        return driver.writablePlace(placement().place(storageClass));
+    }
+
     BlobStore blobs(String place) {
         return driver.blobs(place);
     }

@@ -173,9 +173,12 @@ public final class ObjectStorage {
         BucketJournal journal = journal(bucketId);
         return backlog.isEmpty() || bucketsWithJournals.containsKey(bucketId)
                 ? CompletableFuture.allOf()
-                : journal.current()
-                        .thenCompose(journal::open)
-                        .thenAccept(x -> bucketsWithJournals.put(bucketId, true))
+                : journal.writable()
+                        .thenCompose(one -> journal.open(one).thenRun(() -> {
+                            if (!data.driver().isHandoff(one.place())) { // That journal ends with the outage.
+                                bucketsWithJournals.put(bucketId, true);
+                            }
+                        }))
                         .exceptionallyCompose(FutureFailures.ignoring(DamagedJournalException.class));
     }
 

@@ -75,6 +75,7 @@ final class SharedCopy {
         long limit = Math.min(MAX_ATTRIBUTE_BYTES, BlobRef.lengthOf(source) / DATA_PER_ATTRIBUTE_BYTE);
         return source.isEmpty()
                         || anchors.size() > MAX_ANCHORS
+                        || store.isHandoff(store.writablePlace(place)) // The anchors could not take the reference.
                         || !source.stream().allMatch(blob -> store.isSamePool(blob.place(), place))
                 ? completedFuture(false)
                 : AsyncLoop.all(

@@ -3,6 +3,7 @@ package io.spirula.rgw.storage;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.store.GatewayStore;
+import io.spirula.rgw.store.MetadataCopy;
 import io.spirula.rgw.store.PlacementLease;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.StoreException;
@@ -34,6 +35,16 @@ public final class StoragePools {
     /** Returns the pools of the storage classes. A running gateway reads them every few seconds. */
     public StorageClassPlacement placement() {
         return lease.current();
+    }
+
+    /** Returns the placement target for new data of a storage class: its own, or the handoff pool in its place. */
+    public String placeForWrites(String storageClass) {
+        return store.writablePlace(placement().place(storageClass));
+    }
+
+    /** Returns whether new data of the class STANDARD goes to the handoff pool. */
+    public boolean isHandingOff() {
+        return store.isHandoff(placeForWrites("STANDARD"));
     }
 
     /** Returns the pools of the storage classes as they were a few seconds ago at most. */
@@ -76,6 +87,6 @@ public final class StoragePools {
     }
 
     private String placeOfMetadataCopy() {
-        return placement().place("STANDARD");
+        return placeForWrites("STANDARD");
     }
 }

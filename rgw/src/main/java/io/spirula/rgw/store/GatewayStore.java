@@ -48,6 +48,23 @@ public interface GatewayStore extends AutoCloseable {
      */
     default void fenceWrites(Function<String, CompletableFuture<Void>> check) {}
 
+    /**
+     * Returns the placement target that takes new blobs in place of one whose pool has too few OSDs, or that itself.
+     */
+    default String writablePlace(String place) {
+        return place;
+    }
+
+    /** Returns whether a placement target has its blobs only until their own pools can take them. */
+    default boolean isHandoff(String place) {
+        return false;
+    }
+
+    /** Returns the size in bytes of a stripe in a placement target, or 0 if its data has whole copies. */
+    default int stripeBytes(String place) {
+        return 0;
+    }
+
     /** Returns the blob store of a placement target, such as STANDARD; see {@link StorageClassPlacement}. */
     BlobStore blobs(String place);
 
@@ -121,6 +138,11 @@ public interface GatewayStore extends AutoCloseable {
     /** Returns the fsid of the cluster that holds this store. A store in a directory or in memory has none. */
     default Optional<Uuid> cluster() {
         return Optional.empty();
+    }
+
+    /** Returns whether the store forgets all writes, so that clients and background work must change nothing. */
+    default boolean isReadOnly() {
+        return false;
     }
 
     /** Protects the store's pools against deletion, if it has pools. */

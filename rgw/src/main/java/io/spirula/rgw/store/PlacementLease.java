@@ -81,7 +81,7 @@ public final class PlacementLease {
     public CompletableFuture<Void> requireOpen(String pool) {
         return isOpen(pool).thenAccept(isOpen -> {
             if (!isOpen) {
-                throw new StoreException("the data of the pool '" + pool + "' has moved to another pool");
+                throw new StoreException.Unavailable("the data of the pool '" + pool + "' has moved to another pool");
             }
         });
     }

@@ -12,9 +12,14 @@ import org.jspecify.annotations.Nullable;
  * @param pools the names of pools by storage class
  * @param defaultPool the pool of all other classes; null for the pool that the store was created with
  * @param sources the pools from which a migration moves data, or has moved all of it
+ * @param request the number of the manager's last request that a gateway has stored, or 0. It makes the late change of
+ *     a paused gateway fail.
  */
 public record StorageClassPlacement(
-        SortedMap<String, String> pools, @Nullable String defaultPool, SortedMap<String, SourceState> sources) {
+        SortedMap<String, String> pools,
+        @Nullable String defaultPool,
+        SortedMap<String, SourceState> sources,
+        long request) {
     /** The name prefix of the gateway's global settings that define storage classes. */
     public static final String SETTING = "storage-class-";
 
@@ -25,6 +30,9 @@ public record StorageClassPlacement(
 
     /** The name prefix of the settings with a {@link SourceState}. The pool's name follows. */
     public static final String SOURCE_SETTING = SETTING + "<";
+
+    /** The setting of the {@link #request}. */
+    public static final String REQUEST_SETTING = SETTING + "#";
 
     /** The states of a pool that a migration moves data from, in order. The names are part of the stored format. */
     public enum SourceState {
@@ -43,11 +51,15 @@ public record StorageClassPlacement(
         settings.forEach((name, value) -> {
             if (name.startsWith(SOURCE_SETTING)) {
                 sources.put(name.substring(SOURCE_SETTING.length()), SourceState.valueOf(value));
-            } else if (name.startsWith(SETTING) && !name.equals(DEFAULT_SETTING)) {
+            } else if (name.startsWith(SETTING) && !name.equals(DEFAULT_SETTING) && !name.equals(REQUEST_SETTING)) {
                 pools.put(name.substring(SETTING.length()), value);
             }
         });
-        return new StorageClassPlacement(pools, settings.get(DEFAULT_SETTING), sources);
+        return new StorageClassPlacement(
+                pools,
+                settings.get(DEFAULT_SETTING),
+                sources,
+                Long.parseLong(settings.getOrDefault(REQUEST_SETTING, "0")));
     }
 
     /** Returns the global settings that define this placement, in a new map. */
@@ -58,11 +70,14 @@ public record StorageClassPlacement(
         if (defaultPool != null) {
             settings.put(DEFAULT_SETTING, defaultPool);
         }
+        if (request > 0) {
+            settings.put(REQUEST_SETTING, Long.toString(request));
+        }
         return settings;
     }
 
     public StorageClassPlacement withPools(SortedMap<String, String> others) {
-        return new StorageClassPlacement(others, defaultPool, sources);
+        return new StorageClassPlacement(others, defaultPool, sources, request);
     }
 
     /** Returns the placement target for new blobs of a storage class: its pool, or the class name if it has no pool. */

@@ -59,6 +59,13 @@ public class StoreException extends RuntimeException {
         }
     }
 
+    /** A pool has too few OSDs for a call, or is closed to writes. A write may have taken effect nevertheless. */
+    public static final class Unavailable extends StoreException {
+        public Unavailable(String message) {
+            super(message);
+        }
+    }
+
     /** The store has no space left, or the user's or the pool's quota is used up. */
     public static final class Full extends StoreException {
         public Full(String message) {

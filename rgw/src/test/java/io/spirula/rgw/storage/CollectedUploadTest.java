@@ -84,7 +84,7 @@ class CollectedUploadTest {
     @Test
     void aCommitThatConflictsWithItsOwnRepetitionKeepsItsData() {
         s3.slow.isRepeated = change -> change.values().containsKey(BucketIndexEntry.CELL);
-        String data = "x".repeat(BlobWriter.INLINE_BYTES + 1);
+        String data = "x".repeat(BlobWriter.inlineBytes(0) + 1);
         assertThat(s3.sendAs("alice", "PUT", "/bucket/key", data).status()).isEqualTo(200);
         s3.gateway.storage().garbageCollector().collect(true).join();
         assertThat(s3.send("GET", "/bucket/key").body()).isEqualTo(data);

@@ -2,6 +2,7 @@ package io.spirula.rgw.store.copy;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.spirula.common.deployment.S3Pools;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.stream.AsyncLoop;
@@ -188,8 +189,13 @@ public final class RadosMetadataCopy implements MetadataCopy {
             if (state.isLeased() && Math.abs(now().toEpochMilli() - state.leaseMs()) < LEASE.toMillis()) {
                 return CompletableFuture.allOf();
             }
-            // The copy stays in its pool, because gateways may disagree about the placement for a while.
-            String pool = state.pool().orElse(poolOf(place));
+            // The copy stays in its pool, because gateways may disagree about the placement for a while. It only
+            // follows
+            // the data into the handoff pool, and out of it.
+            String pool = state.pool()
+                    .filter(present ->
+                            !present.equals(S3Pools.HANDOFF) && !driver.store().isHandoff(place))
+                    .orElse(poolOf(place));
             return pools.find(pool, CompletableFuture::completedFuture)
                     .thenCompose(found -> update(view, found.isPresent() ? pool : poolOf(place)))
                     .exceptionallyCompose(FutureFailures.ignoring(SnapshotBuilder.Superseded.class));

@@ -1,6 +1,7 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.command.Json;
+import io.spirula.common.deployment.LayoutRequest;
 import io.spirula.common.deployment.S3Pools;
 import io.spirula.common.format.ShellWords;
 import io.spirula.common.maps.OsdMap;
@@ -23,6 +24,8 @@ public final class GatewayPools {
     public static final String INDEX = S3Pools.INDEX;
     public static final String DATA = S3Pools.DATA;
     static final String CONTROL = S3Pools.CONTROL;
+
+    public static final String HANDOFF_PLACE = StorageClassPlacement.placeOfPool(S3Pools.HANDOFF);
 
     /** The pools that keep the key of the metadata's copy, in case the metadata and control pools are both lost. */
     static final List<String> OF_SPARE_KEYS = List.of(".rgw.root", "default.rgw.log");
@@ -59,13 +62,22 @@ public final class GatewayPools {
 
     /** Publishes {@link StorageClassPlacement#defaultPool} in the OSD map. */
     public static CompletableFuture<Boolean> publishDefaultDataPool(AsyncRados rados, String pool) {
+        return publish(rados, S3Pools.DEFAULT_DATA_KEY, pool, "the default data pool");
+    }
+
+    /** Tells the manager that it may delete the retired pools. */
+    public static CompletableFuture<Boolean> publishDone(AsyncRados rados, LayoutRequest request) {
+        return publish(rados, LayoutRequest.DONE_KEY, Long.toString(request.number()), "the end of the move");
+    }
+
+    private static CompletableFuture<Boolean> publish(AsyncRados rados, String key, String value, String what) {
         Json set = Json.object()
                 .put("prefix", "osd pool application set")
                 .put("pool", CONTROL)
                 .put("app", "rgw")
-                .put("key", S3Pools.DEFAULT_DATA_KEY)
-                .put("value", pool);
-        return run(rados, set, "the default data pool could not be published: ");
+                .put("key", key)
+                .put("value", value);
+        return run(rados, set, what + " could not be published: ");
     }
 
     /** Gives an existing pool the application rgw if it has none, and the protection that the metadata pool has. */

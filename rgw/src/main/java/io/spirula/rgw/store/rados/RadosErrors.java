@@ -64,6 +64,7 @@ final class RadosErrors {
             case Errno.ENOENT -> new StoreException.TableOrBlobNotFound(message);
             case Errno.EIO -> new StoreException.Damaged(message);
             case Errno.ENOSPC, Errno.EDQUOT -> new StoreException.Full(message);
+            case Errno.ENXIO -> new StoreException.Unavailable(message);
             default -> new StoreException(message, e);
         };
     }

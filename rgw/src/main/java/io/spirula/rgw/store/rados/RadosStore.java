@@ -1,6 +1,8 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.admin.http.BlockingReactorCall;
+import io.spirula.common.deployment.PoolAvailability;
+import io.spirula.common.deployment.S3Pools;
 import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.OsdMap;
@@ -54,6 +56,7 @@ public final class RadosStore implements GatewayStore {
     private final Uuid fsid;
     private final DataBufferPool buffers;
     private final Supplier<OsdMap> osdMap;
+    private final PoolAvailabilityCache availability;
     /** The gateway's own pools. */
     private final Map<String, AsyncIoCtx> pools;
 
@@ -88,6 +91,7 @@ public final class RadosStore implements GatewayStore {
         this.fsid = client.fsid();
         this.rados = client.async();
         this.osdMap = () -> ClusterAccess.osdMap(client);
+        this.availability = new PoolAvailabilityCache(osdMap);
         this.pools = pools;
         this.metaShards = new RadosShardOmapStore(
                 pool(GatewayPools.META), new ShardFence(ShardFence.Blocks.READS_AND_WRITES), this::admitWrite);
@@ -233,6 +237,35 @@ public final class RadosStore implements GatewayStore {
     }
 
     @Override
+    public String writablePlace(String place) {
+        return availability.forWrites(GatewayPools.ofPlace(place)).equals(S3Pools.HANDOFF)
+                ? GatewayPools.HANDOFF_PLACE
+                : place;
+    }
+
+    @Override
+    public boolean isHandoff(String place) {
+        return place.equals(GatewayPools.HANDOFF_PLACE);
+    }
+
+    @Override
+    public int stripeBytes(String place) {
+        OsdMap map = osdMap.get();
+        PgPool pool = map.pool(map.poolId(GatewayPools.ofPlace(place)));
+        return pool == null || !pool.isErasure() ? 0 : pool.stripeWidth();
+    }
+
+    /** Returns the client's newest OSD map. */
+    public OsdMap osdMap() {
+        return osdMap.get();
+    }
+
+    /** Returns the availability of a pool in that map. */
+    public PoolAvailability availability(String pool) {
+        return availability.of(pool);
+    }
+
+    @Override
     public DataBufferPool buffers() {
         return buffers;
     }
@@ -339,5 +372,10 @@ public final class RadosStore implements GatewayStore {
         } catch (StoreException | TimeoutException e) {
             context.resharder().background().failed("update the summaries of tables before closing", e);
         }
+    }
+
+    @Override
+    public boolean isReadOnly() {
+        return S3Pools.published(osdMap()).containsKey(S3Pools.READ_ONLY_KEY);
     }
 }

@@ -143,7 +143,7 @@ final class IncomingVersionMerge {
         if (lacksParts) {
             return completedFuture(AttemptOutcome.done(0L));
         }
-        String place = storage.pools().placement().place(version.storageClass());
+        String place = storage.pools().placeForWrites(version.storageClass());
         List<BlobRef> blobs = VersionTransfer.blobs(version, shipment.body()).stream()
                 .map(blob -> new BlobRef(place, ids.blob(replica.bucketId()), blob.length(), blob.pieceBytes()))
                 .toList();
