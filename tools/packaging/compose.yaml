@@ -3,7 +3,7 @@ name: spirula
 
 x-server: &server
   image: spirula:latest
-  command: [server, --peers, "server1,server2,server3", --layout, copies=3, /var/lib/ceph/disk0]
+  command: [server, --peers, "server1,server2,server3", /var/lib/ceph/disk0]
   environment:
     SPIRULA_CLUSTER_SECRET: ${SPIRULA_CLUSTER_SECRET:?set it to a random text of at least 32 characters}
     RGW_ACCESS_KEY: ${RGW_ACCESS_KEY:?set it to the access key of the S3 root}

@@ -3,8 +3,8 @@
 # The number of pods. Three or more keep serving without one of them. Two do not.
 replicas: 1
 
-# The redundancy of a new cluster: copies=1 to copies=3, or an erasure code such as 4+2, which needs k+m pods.
-layout: copies=3
+# The redundancy of a new cluster. With auto it follows the pods and disks; copies=3 or a code such as 4+2 pins it.
+layout: auto
 
 # The volume claims of each pod. An upgrade cannot change them by itself.
 disks:

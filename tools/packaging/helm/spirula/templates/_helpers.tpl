@@ -147,3 +147,13 @@ of such a pod, because its volumes may hold the cluster.
 {{- end }}
 {{- end }}
 {{- end }}
+
+{{/* The layout. The default keeps the one that an installed cluster has pinned. */}}
+{{- define "spirula.layout" -}}
+{{- $stored := dig "data" "layout" "" (lookup "v1" "ConfigMap" .Release.Namespace (include "spirula.fullname" .)) -}}
+{{- if and (eq .Values.layout "auto") $stored (include "spirula.claims" . | trim) -}}
+  {{- $stored -}}
+{{- else -}}
+  {{- .Values.layout -}}
+{{- end -}}
+{{- end -}}

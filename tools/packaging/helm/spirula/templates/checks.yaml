@@ -6,18 +6,23 @@
 {{- $claims := include "spirula.claims" . | splitList " " | compact -}}
 {{- $servers := include "spirula.servers" . | fromJsonArray -}}
 
-{{- /* The layout. These are the rules of the class Layout. */ -}}
-{{- $layout := .Values.layout -}}
-{{- if not (regexMatch "^(copies=[123]|([2-9]|1[0-6])\\+2|([4-9]|1[0-6])\\+3)$" $layout) -}}
-  {{- fail (printf "%q is no layout: give copies=1 to copies=3, 2+2 to 16+2, or 4+3 to 16+3" $layout) -}}
+{{- /* The layout. These are the rules of the classes Layout and LayoutChoice. */ -}}
+{{- $layout := include "spirula.layout" . -}}
+{{- if not (regexMatch "^(auto|copies=[123]|([2-9]|1[0-6])\\+[2-8])$" $layout) -}}
+  {{- fail (printf "%q is no layout: give auto, copies=1 to copies=3, or a code from 2+2 to 16+8" $layout) -}}
 {{- end -}}
-{{- $m := regexFind "[0-9]$" $layout | atoi -}}
+{{- $m := regexFind "[0-9]$" $layout | default "2" | atoi -}}
 {{- if hasPrefix "copies=" $layout -}}
   {{- $m = sub $m 1 -}}
-{{- else -}}
+{{- else if and $replicas (ne $layout "auto") -}}
   {{- $shards := add (regexFind "^[0-9]+" $layout) $m -}}
-  {{- if and $replicas (lt $replicas $shards) (or (gt $replicas 1) (lt $disks $shards)) -}}
-    {{- fail (printf "layout %s needs at least %d replicas, or one pod with a disks.count of %[2]d" $layout $shards) -}}
+  {{- $perPod := min $disks $m -}}
+  {{- if lt (ternary $disks (mul $replicas $perPod) (eq (int $replicas) 1)) $shards -}}
+    {{- $pods := div (add $shards $perPod -1) $perPod -}}
+    {{- fail (printf "layout %s needs at least %d replicas, or one pod with a disks.count of %d" $layout $pods $shards) -}}
+  {{- end -}}
+  {{- if gt $replicas 1 -}}
+    {{- $m = div $m (div (add $shards $replicas -1) $replicas) | max 2 -}}
   {{- end -}}
 {{- end -}}
 {{- with (lookup "v1" "ConfigMap" $namespace $name).data -}}

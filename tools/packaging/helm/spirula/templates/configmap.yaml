@@ -10,5 +10,5 @@ data:
     {{- range include "spirula.servers" . | fromJsonArray }}
     {{ . }}.{{ $.Release.Namespace }}.svc
     {{- end }}
-  layout: {{ .Values.layout | quote }}
+  layout: {{ include "spirula.layout" . | quote }}
   ceph.conf: | {{- include "spirula.cephConf" . | trim | nindent 4 }}

@@ -61,6 +61,11 @@ final class ClusterLink {
         return new Assignment(cluster.state(), membership.host());
     }
 
+    /** Gives the daemons that start from now on other addresses. */
+    synchronized void moveTo(String address, String monHost) {
+        membership = membership.at(address, address, membership.monitorPort()).withMonHost(monHost);
+    }
+
     synchronized void addDisk(DiskDirectory disk) {
         membership = membership.withDisk(disk.toString());
     }

@@ -102,23 +102,26 @@ public final class ClusterRecovery {
                 .filter(name ->
                         HostNetwork.answers(map.monitor(map.rank(name)).addrs().front()))
                 .toList();
-        if (present.size() + running.size() > map.size() / 2) {
+        boolean isCurrent = monitors.knowAllDecisions(map);
+        if (present.size() + running.size() > map.size() / 2 && !(isCurrent && isForced)) {
             return;
         }
         if (!running.isEmpty()) {
             throw new ConfigException("mon." + running.getFirst()
                     + " still runs: stop all servers, and recover the one with the most monitors");
         }
-        boolean isCurrent = 2 * present.size() == map.size()
-                && monitors.stores().values().stream().noneMatch(StoppedMonitor::hasPendingMap);
-        if (!isCurrent
-                && HostNetwork.peer(
-                                machine,
-                                map.members().stream().map(MonInfo::addrs).toList())
-                        .isPresent()) {
+        boolean hasPeer = HostNetwork.peer(
+                        machine, map.members().stream().map(MonInfo::addrs).toList())
+                .isPresent();
+        if (hasPeer && !isCurrent) {
             throw new ConfigException(
                     "this machine has only " + present.size() + " of " + map.size()
                             + " monitors, and others could go on by themselves: start another machine, or see docs/operate/backup.md");
+        }
+        if (hasPeer && !isForced) {
+            throw new ConfigException(
+                    "the other half of the monitors does not answer, but may only be cut off: switch its"
+                            + " machine off, and give --yes-i-really-mean-it");
         }
         if (present.isEmpty() || !isCurrent && !isForced) {
             throw new ConfigException(

@@ -9,6 +9,7 @@ import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.MonHostParser;
 import io.spirula.common.config.RgwConf;
 import io.spirula.common.deployment.DeploymentMetadata;
+import io.spirula.common.deployment.ServerDefaults;
 import io.spirula.common.kms.SealedText;
 import io.spirula.common.store.DirectoryTreeDeleter;
 import io.spirula.common.types.EntityAddr;
@@ -29,9 +30,12 @@ import io.spirula.mgr.daemon.MgrDaemon;
 import io.spirula.mgr.plan.ClusterState;
 import io.spirula.mgr.plan.KnownDisk;
 import io.spirula.mgr.plan.NodePlan;
+import io.spirula.mon.daemon.AbsentManager;
 import io.spirula.mon.daemon.FollowedAddresses;
 import io.spirula.mon.daemon.MonMain;
+import io.spirula.mon.store.KeyValueStore;
 import io.spirula.osd.daemon.OsdMain;
+import io.spirula.osd.daemon.OsdRunner;
 import io.spirula.rgw.daemon.FrontendEndpoint;
 import io.spirula.rgw.daemon.RgwMain;
 import java.io.IOException;
@@ -87,6 +91,7 @@ record HostDaemons(
         String address = machine.address().contains(":") ? "[" + machine.address() + "]" : machine.address();
         return new ServerConf(options.conf())
                 .of(name)
+                .withDefaults(ServerDefaults.VALUES)
                 .withDefaults(
                         hasHome ? Map.of("host", machine.host()) : Map.of("admin_socket", "", "host", machine.host()))
                 .with(Map.of("fsid", machine.fsid().toString(), "mon_host", machine.monHost()))
@@ -129,6 +134,37 @@ record HostDaemons(
                         name,
                         owner -> MonMain.host(
                                 owner, monitorConfig(name, own), addresses, log, MgrDaemon::factory, _ -> {}));
+    }
+
+    /** Starts a monitor without a manager on a store in memory. */
+    Supervisor startMonitorInMemory(String id, KeyValueStore store) {
+        EntityName name = new EntityName(EntityType.MON, id);
+        return host().start(
+                        name,
+                        owner -> MonMain.hostInMemory(
+                                owner,
+                                withoutFiles(config(name, Map.of())),
+                                store,
+                                (_, _, _, _) -> AbsentManager.FACTORY,
+                                _ -> {}));
+    }
+
+    /** Starts an OSD that keeps all changes in memory. */
+    Supervisor startOsdWithOverlay(DiskDirectory disk, DiskLabel label) {
+        return host().start(
+                        NewOsd.name(label.osd()),
+                        owner -> OsdRunner.hostWithOverlay(
+                                owner,
+                                withoutFiles(osdConfig(disk, label))
+                                        .with(Map.of(
+                                                "osd_crush_update_on_start",
+                                                "false",
+                                                "osd_class_update_on_start",
+                                                "false"))));
+    }
+
+    private static Config withoutFiles(Config config) {
+        return config.with(Map.of("crash_dir", CRASHES.toString(), "admin_socket", ""));
     }
 
     private Map<String, String> consoleOptions() {

@@ -38,7 +38,7 @@ final class HostServices {
     /** Starts and stops the daemons as an assignment wants them. */
     void follow(Assignment assignment, ClusterAdmin admin) throws InterruptedException {
         HostRecord record = assignment.record();
-        String wanted = record.frontends().isEmpty() ? daemons.options().frontends() : record.frontends();
+        String wanted = frontendsOf(record);
         boolean runsGateway = wantsGateway(assignment)
                 && assignment.offersServices()
                 && assignment.mayRun("rgw." + assignment.host());
@@ -51,8 +51,7 @@ final class HostServices {
             frontends = wanted;
         }
         if (runsGateway && gateway == null) {
-            gateway = daemons.startGateway(
-                    admin, frontends, reason -> gatewayWait = reason, started -> listening = started);
+            startGateway(record, admin);
         }
         boolean runsMds =
                 (record.wantsMds() || !daemons.hasHome() && assignment.state().hasFileSystem())
@@ -65,6 +64,16 @@ final class HostServices {
         if (runsMds && mds == null) {
             mds = daemons.startMds(admin);
         }
+    }
+
+    private String frontendsOf(HostRecord record) {
+        return record.frontends().isEmpty() ? daemons.options().frontends() : record.frontends();
+    }
+
+    void startGateway(HostRecord record, ClusterAdmin admin) {
+        frontends = frontendsOf(record);
+        gateway =
+                daemons.startGateway(admin, frontends, reason -> gatewayWait = reason, started -> listening = started);
     }
 
     /** Throws the mistake in the server's own options that keeps its gateway from starting. */

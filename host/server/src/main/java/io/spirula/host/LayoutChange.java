@@ -1,106 +1,133 @@
 package io.spirula.host;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.spirula.common.config.CephConf;
-import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
-import io.spirula.common.config.ConfigValueParser;
-import io.spirula.common.config.RgwConf;
-import io.spirula.common.env.Futures;
-import io.spirula.common.kms.WrappingKey;
-import io.spirula.common.types.EntityName;
+import io.spirula.common.deployment.LayoutRequest;
+import io.spirula.common.deployment.S3Pools;
+import io.spirula.common.format.NumberFormats;
 import io.spirula.librados.Rados;
-import io.spirula.librados.RadosEnvironment;
+import io.spirula.librados.RadosException;
 import io.spirula.mgr.plan.ClusterCommand;
+import io.spirula.mgr.plan.ClusterState;
 import io.spirula.mgr.plan.Layout;
+import io.spirula.mgr.plan.LayoutChoice;
 import io.spirula.mgr.plan.LayoutPlan;
-import io.spirula.rgw.crypt.EncryptionSettings;
-import io.spirula.rgw.migration.PoolMigration;
-import io.spirula.rgw.storage.GatewayStorageLayer;
-import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.store.rados.GatewayPools;
-import io.spirula.rgw.store.rados.RadosStore;
-import io.spirula.rgw.store.rados.RadosStoreSettings;
 import java.io.PrintStream;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The command {@code spirula change-layout}: creates the pool for a layout, and moves the S3 data there.
- *
- * @param uploadWait the time after which uploads that have begun in the old pool fail
+ * The command {@code spirula change-layout}. It only changes records and shows the progress: the manager and the
+ * gateways do the work.
  */
-public record LayoutChange(Layout layout, boolean isDryRun, Duration uploadWait, PrintStream out) {
-    /** A new pool needs a rule, the rule's number of tries, and the pool itself. */
-    private static final int CREATION_STEPS = 3;
+public final class LayoutChange {
+    private static final Duration POLL = Duration.ofSeconds(1);
 
-    /**
-     * Changes the layout of a running cluster, or continues an interrupted change.
-     *
-     * @param conf a ceph.conf with the administrator's key
-     * @throws ConfigException if the change is refused or cannot go on
-     * @throws RadosException if the cluster does not answer
-     */
-    public void run(Path conf, RadosEnvironment environment) {
-        try (var admin =
-                new ClusterAdmin(ClusterAdmin.secure(Rados.builder().isolated().conf(conf))
-                        .environment(environment)
-                        .connect())) {
-            LayoutPlan plan = LayoutPlan.of(admin.state(), layout);
-            out.println(plan.describe());
-            String option = RgwConf.RGW_GC_OBJ_MIN_WAIT.name();
-            Duration garbageDelay = ConfigValueParser.span(
-                    option,
-                    admin.ask(ClusterCommand.of("config get", "who", "client.rgw", "key", option))
-                            .asText());
-            try (RadosStore store =
-                    Futures.await(RadosStore.open(admin.rados(), environment, RadosStoreSettings.DEFAULT))) {
-                run(
-                        admin,
-                        plan,
-                        Futures.await(GatewayStorageLayer.open(
-                                store,
-                                environment.reactor().clock(),
-                                new SecureRandom(),
-                                garbageDelay,
-                                EncryptionSettings.DEFAULT.with(
-                                        WrappingKey.of(Config.of(EntityName.client("admin"), CephConf.load(conf)))),
-                                environment.reactor())));
-            }
-        } catch (StoreException e) {
-            throw new ConfigException(String.valueOf(e.getMessage()), e);
+    /** The number of polls between two lines about the progress. */
+    private static final int POLLS_PER_LINE = 10;
+
+    private final ClusterAdmin admin;
+    private final PrintStream out;
+
+    private LayoutChange(ClusterAdmin admin, PrintStream out) {
+        this.admin = admin;
+        this.out = out;
+    }
+
+    private static ClusterAdmin connect(Path conf) {
+        return new ClusterAdmin(
+                ClusterAdmin.secure(Rados.builder().isolated().conf(conf)).connect());
+    }
+
+    /** Makes old data stay where it is for now, or move again. */
+    public static void pause(Path conf, boolean isPaused, PrintStream out) {
+        try (ClusterAdmin admin = connect(conf)) {
+            admin.run(LayoutPlan.pause(isPaused));
+            out.println(
+                    isPaused
+                            ? "old data stays where it is until 'spirula change-layout DISK --resume'"
+                            : "old data may move");
         }
     }
 
-    private void run(ClusterAdmin admin, LayoutPlan plan, GatewayStorageLayer gateway) {
-        PoolMigration migration = Futures.await(PoolMigration.plan(
-                gateway.metadata(),
-                gateway.storage(),
-                gateway.ids(),
-                gateway.background(),
-                PoolMigration.STANDARD,
-                plan.pool(),
-                out::println));
-        JsonNode pools = admin.ask(ClusterCommand.of("df")).path("pools");
-        Futures.await(migration.checkSpace(space -> {
-            space.assumePool(plan.pool(), layout.size(), 1.0 / layout.k());
-            for (JsonNode pool : pools) {
-                String name = pool.path("name").asText();
-                space.add(name, (long) (pool.at("/stats/stored").asLong() * (plan.growth(name) - 1)));
+    /**
+     * Pins a layout, and waits until all data has it. Or lets the manager choose.
+     *
+     * @param conf a ceph.conf with the administrator's key
+     * @param layout null to let the manager choose
+     * @throws ConfigException if the change is refused
+     * @throws RadosException if the cluster does not answer
+     */
+    public static void run(Path conf, @Nullable Layout layout, boolean isDryRun, PrintStream out)
+            throws InterruptedException {
+        try (ClusterAdmin admin = connect(conf)) {
+            new LayoutChange(admin, out).run(layout, isDryRun);
+        }
+    }
+
+    private void run(@Nullable Layout pinned, boolean isDryRun) throws InterruptedException {
+        ClusterState state = admin.state();
+        LayoutChoice best = LayoutChoice.of(state);
+        LayoutPlan plan = LayoutPlan.of(state, pinned == null ? best.layout() : pinned);
+        if (pinned == null) {
+            out.println("the manager prefers " + best.layout() + ": " + best.reason());
+            if (!isDryRun) {
+                LayoutPlan.unpin(state).forEach(admin::run);
             }
-        }));
-        if (isDryRun) {
             return;
         }
-        for (int step = 0; step < CREATION_STEPS; step++) {
-            LayoutPlan.of(admin.state(), layout).creation().forEach(admin::run);
+        long stored = storedBytes(name -> true);
+        long lacking = LayoutPlan.lackingBytes(state, pinned, stored);
+        if (lacking > 0 && !LayoutPlan.wanted(state).equals(Optional.of(pinned))) {
+            throw new ConfigException("the layout " + pinned + " would lack room for " + NumberFormats.bytes(lacking)
+                    + ": add disks, or delete data");
         }
-        plan.beginning().forEach(admin::run);
-        Futures.await(migration.run(uploadWait));
-        plan.completion().forEach(admin::run);
-        boolean addsCopies = plan.growth(GatewayPools.INDEX) > 1;
-        out.println(
-                "the layout is " + layout + (addsCopies ? "; 'ceph -s' shows how the further copies are added" : ""));
+        out.println("to move to " + plan.pool() + ": "
+                + NumberFormats.bytes(storedBytes(name -> !name.equals(plan.pool()))));
+        out.println("there is enough space");
+        if (!isDryRun) {
+            LayoutPlan.pin(state, pinned).forEach(admin::run);
+            out.println("the change goes on in the background, even if this command ends");
+            follow(plan);
+        }
+    }
+
+    private void follow(LayoutPlan plan) throws InterruptedException {
+        ClusterState state = admin.state();
+        for (int poll = 1; LayoutPlan.next(state).equals(Optional.of(plan.layout())); poll++) {
+            Thread.sleep(POLL);
+            state = admin.state();
+            if (poll % POLLS_PER_LINE == 0) {
+                out.println(NumberFormats.bytes(storedBytes(name -> !name.equals(plan.pool()))) + " are left"
+                        + obstacle(state));
+            }
+        }
+        if (!LayoutPlan.wanted(state).equals(Optional.of(plan.layout()))) {
+            throw new ConfigException("another command has changed the layout meanwhile");
+        }
+        out.println("the layout is " + plan.layout());
+    }
+
+    private String obstacle(ClusterState state) {
+        if (LayoutRequest.isPaused(state.map())) {
+            return ", and wait for 'spirula change-layout DISK --resume'";
+        }
+        JsonNode health = admin.ask(ClusterCommand.of("health"));
+        return admin.ask(ClusterCommand.of("rgw gateway ls")).isEmpty()
+                ? ", and no gateway runs to move them"
+                : health.path("checks").isEmpty() ? "" : "; if that stays so, see 'ceph health detail'";
+    }
+
+    private long storedBytes(Predicate<String> isWanted) {
+        return admin.ask(ClusterCommand.of("df"))
+                .path("pools")
+                .valueStream()
+                .filter(pool -> pool.path("name").asText().startsWith(S3Pools.DATA)
+                        && isWanted.test(pool.path("name").asText()))
+                .mapToLong(pool -> pool.at("/stats/stored").asLong())
+                .sum();
     }
 }

@@ -63,6 +63,14 @@ record LocalMonitors(DiskSet disks, Map<DiskDirectory, StoppedMonitor> stores, S
         return members;
     }
 
+    /**
+     * Returns whether these stores are half of a map's, and no change of that map can have been committed without them.
+     */
+    boolean knowAllDecisions(MonMap map) {
+        return 2 * membersOf(map).size() == map.size()
+                && stores.values().stream().noneMatch(StoppedMonitor::hasPendingMap);
+    }
+
     /** Returns a changed map with the epoch under which the monitors will commit it. */
     MonMap asNext(MonMap changed) {
         int committed = stores.values().stream()

@@ -18,6 +18,7 @@ import io.spirula.librados.RadosException;
 import io.spirula.mgr.plan.ClusterCommand;
 import io.spirula.mgr.plan.ClusterFollower;
 import io.spirula.mgr.plan.ClusterState;
+import io.spirula.mgr.plan.FaultTolerance;
 import io.spirula.mgr.plan.HostReport;
 import io.spirula.mgr.plan.KnownDisk;
 import io.spirula.mgr.plan.NodePlan;
@@ -63,6 +64,7 @@ final class RunningHost {
     private @Nullable ClusterAdmin admin;
     private @Nullable ClusterFollower follower;
     private String absence = "";
+    private boolean isOneServer;
 
     /** The number of the key with which the session has logged in. */
     private int sessionKey;
@@ -193,6 +195,18 @@ final class RunningHost {
                         present, List.of(link.membership().monHost().split(",")));
     }
 
+    /** Returns whether a {@link ReadOnlyServer} could do more than these daemons. */
+    boolean hasLostHalf() {
+        return isOneServer
+                && link.latest() == null
+                && ReadOnlyServer.isHalf(
+                        link.membership(),
+                        agents.stream()
+                                .flatMap(DiskAgent::monitor)
+                                .filter(monitor -> !monitor.isWaiting())
+                                .count());
+    }
+
     /** Returns why the last {@link #refresh} has found no quorum. */
     String absence() {
         return absence;
@@ -236,7 +250,10 @@ final class RunningHost {
                 takeOwnKey(session);
             }
             link.publish(snapshot.orElse(null));
-            snapshot.ifPresent(cluster -> attach(cluster.state()));
+            snapshot.map(ClusterLink.Snapshot::state).ifPresent(state -> {
+                attach(state);
+                isOneServer = FaultTolerance.isOneServer(state);
+            });
             return snapshot;
         } catch (RadosException.PermissionDenied e) {
             link.publish(null);

@@ -2,6 +2,7 @@ package io.spirula.host;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.admin.DaemonLogControl;
+import io.spirula.common.config.ConfigException;
 import io.spirula.common.daemon.DaemonOwner;
 import io.spirula.common.deployment.DeploymentMetadata;
 import io.spirula.common.env.Futures;
@@ -17,6 +18,8 @@ import io.spirula.mgr.plan.ClusterState;
 import io.spirula.mgr.plan.HostReport;
 import io.spirula.mgr.plan.KnownDisk;
 import io.spirula.mgr.plan.Layout;
+import io.spirula.mgr.plan.LayoutChoice;
+import io.spirula.mgr.plan.LayoutPlan;
 import io.spirula.mgr.plan.NodePlan;
 import io.spirula.mgr.plan.PoolPlan;
 import java.io.IOException;
@@ -56,7 +59,7 @@ public final class Server {
     /** The reasons for which the daemons stop. */
     private enum End {
         STOP,
-        MOVE,
+        RESTART,
         UPGRADE
     }
 
@@ -95,8 +98,20 @@ public final class Server {
                 if (!disks.isHome()) {
                     new ServerConf(options.conf()).requireNothingOverridden(options.mainEndpoint());
                 }
-                Optional<Membership> membership = discovery.prepare(
-                        new ServerStartup(options, disks, out), isFirstRun, probes, () -> process.pause(PEER_PERIOD));
+                ServerStartup startup = new ServerStartup(options, disks, out);
+                if (options.hasGateway()
+                        && ReadOnlyServer.appliesTo(disks)
+                        && startup.check(false).isPresent()
+                        && new ReadOnlyServer(process, options, disks, discovery, log)
+                                .serve(probes, new ServerReport(options, out))) {
+                    if (process.isStopRequested()) {
+                        return false;
+                    }
+                    disks.unlock();
+                    continue;
+                }
+                Optional<Membership> membership =
+                        discovery.prepare(startup, isFirstRun, probes, () -> process.pause(PEER_PERIOD));
                 if (membership.isEmpty()) {
                     return false;
                 }
@@ -129,7 +144,11 @@ public final class Server {
             probes.beginRound();
             if (discovery.hasMoved(machine, announced()) || host.hasLostMonitors()) {
                 LOG.warn("restarting the daemons, because this machine or the monitors have other addresses now");
-                return End.MOVE;
+                return End.RESTART;
+            }
+            if (options.hasGateway() && host.hasLostHalf()) {
+                LOG.warn("restarting the daemons to serve reads, because half of the disks are missing");
+                return End.RESTART;
             }
             ClusterLink.Snapshot cluster = host.refresh().orElse(null);
             if (cluster == null) {
@@ -221,7 +240,10 @@ public final class Server {
             waitBecause("the first server has yet to create the pools");
             return;
         }
-        Layout layout = Objects.requireNonNullElse(options.layout(), Layout.parse(machine.layout()));
+        boolean isPinned = options.layout() != null || !machine.layout().equals(Layout.AUTO);
+        Layout layout = isPinned
+                ? Objects.requireNonNullElseGet(options.layout(), () -> Layout.parse(machine.layout()))
+                : LayoutChoice.of(cluster.state()).layout();
         List<KnownDisk> running = cluster.state().runningDisks();
         List<String> absent = discovery.peers().stream()
                 .flatMap(PeerView::hosts)
@@ -231,9 +253,12 @@ public final class Server {
         if (!absent.isEmpty()) {
             waitBecause("the pools are created when these servers have joined: " + String.join(", ", absent));
         } else if (layout.isErasure() && disks < layout.size()) {
-            waitBecause("the layout " + layout + " needs " + layout.size() + " disks, and there are " + disks);
+            waitBecause("the layout " + layout + " needs " + layout.size() + " disks, and there are " + disks
+                    + LayoutPlan.fitting(disks));
         } else {
-            attempt("create the pools", () -> PoolPlan.creation(layout, disks).forEach(cluster.admin()::runTogether));
+            attempt(
+                    "create the pools",
+                    () -> PoolPlan.creation(layout, isPinned, disks).forEach(cluster.admin()::runTogether));
         }
     }
 

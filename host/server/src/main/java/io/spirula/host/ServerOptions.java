@@ -76,6 +76,28 @@ public record ServerOptions(
                 secrets);
     }
 
+    /** Returns these options without the gateway's own console, whose changes do not pass the S3 port. */
+    ServerOptions onlyForS3() {
+        return new ServerOptions(
+                directories,
+                isHome,
+                helper,
+                hasProcessPerDisk,
+                frontends,
+                consolePort,
+                monitorPort,
+                address,
+                layout,
+                token,
+                mayCreate,
+                hasGateway,
+                rootKey,
+                probePort,
+                peers,
+                conf.with("rgw_console_port", "-1"),
+                secrets);
+    }
+
     List<FrontendEndpoint> endpoints() {
         return FrontendEndpoint.parse(frontends);
     }

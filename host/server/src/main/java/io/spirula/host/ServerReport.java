@@ -96,6 +96,7 @@ final class ServerReport {
             boolean isRecovering = looksLeft > 0 && isRecovering(cluster.admin());
             looksLeft = isRecovering ? LOOKS : Math.max(0, looksLeft - 1);
             String caveat = isRecovering ? " (once the running recovery has ended)" : "";
+            LayoutPlan.describe(state).forEach(line -> lines.add("layout       " + line));
             survival.forEach(line -> lines.add(line.contains(" any ") ? line + caveat : line));
         }
         Stream.of(
@@ -103,9 +104,7 @@ final class ServerReport {
                         fullDisks(state),
                         strangers.map(servers -> "the peers are not one cluster: " + servers).stream(),
                         PoolPlan.unplaceable(state).stream(),
-                        LayoutPlan.unfinished(state).stream(),
-                        link.missing(state).stream()
-                                .map(disk -> "osd." + disk.osd() + " is missing; it was in " + disk.path()),
+                        link.missing(state).stream().map(ServerReport::describeMissing),
                         host.warnings())
                 .flatMap(warnings -> warnings)
                 .forEach(warning -> lines.add("WARNING      " + warning));
@@ -115,6 +114,23 @@ final class ServerReport {
 
     void waiting(String reason) {
         print(List.of("waiting      " + reason));
+    }
+
+    /** Reports what a {@link ReadOnlyServer} can do, and the disks that it lacks. */
+    void withHalfOfDisks(boolean serves, List<KnownDisk> missing, List<String> problems) {
+        List<String> lines = new ArrayList<>(
+                List.of(
+                        serves
+                                ? "read-only    half of the disks are missing: S3 serves reads, and nothing else works"
+                                : "waiting      S3 does not start: these disks may lack the newest data",
+                        "             bring a missing disk back, or stop the server and run 'spirula recover' with the same directories"));
+        Stream.concat(missing.stream().map(ServerReport::describeMissing), problems.stream())
+                .forEach(warning -> lines.add("WARNING      " + warning));
+        print(lines);
+    }
+
+    private static String describeMissing(KnownDisk disk) {
+        return "osd." + disk.osd() + " is missing; it was in " + disk.path();
     }
 
     void resting(Assignment assignment) {

@@ -167,11 +167,11 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
     Membership create(String host, Addresses addresses) throws InterruptedException {
         options.requireSafeSecrets();
         List<DiskDirectory> all = disks.all();
-        // Among peers, disks join later, and any server may stop, which only copies on three of them survive.
-        Layout layout =
-                Objects.requireNonNullElse(options.layout(), Layout.forDisks(options.peers() == null ? all.size() : 1));
-        if (options.peers() == null && layout.isErasure() && layout.size() > all.size()) {
-            throw new ConfigException("the layout " + layout + " needs " + layout.size() + " disks");
+        Layout layout = options.layout();
+        // Among peers, further disks join before the pools are created.
+        if (layout != null && options.peers() == null && layout.isErasure() && layout.size() > all.size()) {
+            throw new ConfigException(
+                    "the layout " + layout + " needs " + layout.size() + " disks" + LayoutPlan.fitting(all.size()));
         }
         Instant now = Instant.now();
         int port = options.portOfNewMonitors();
@@ -200,7 +200,7 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
                 new Membership.Key(secrets().seal(key), 1),
                 monHost(map),
                 List.of(host),
-                disks.isHome() ? "" : layout.toString(),
+                disks.isHome() ? "" : Objects.toString(layout, Layout.AUTO),
                 List.of(),
                 List.of());
         disks.update(all, disk -> {
@@ -288,9 +288,10 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
             if (peers == null || PoolPlan.layout(state).isPresent()) { // The pools wait for all peers.
                 requireLayout(options, state);
             }
-            if (!disks.isHome() && disks.all().size() < 2 && PoolPlan.needsPairOfDisks(state)) {
-                throw new ConfigException(
-                        "this cluster puts two shards on each machine, so a further one needs two disks");
+            int needed = PoolPlan.disksOfFurtherHost(state);
+            if (!disks.isHome() && disks.all().size() < needed) {
+                throw new ConfigException("this cluster puts several shards on each machine, so a further one needs "
+                        + needed + " disks");
             }
             host = peers != null ? peers.self() : disks.isHome() ? hostName() : freeName(state);
             requireFormerDisksMounted(state, host);
@@ -354,7 +355,9 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
         Optional<Layout> actual = PoolPlan.layout(state);
         if (options.layout() != null && !LayoutPlan.hasHad(state, options.layout())) {
             throw new ConfigException("--layout applies to a new cluster, and this one has "
-                    + actual.map(Layout::toString).orElse("its own pools")
+                    + actual.map(layout ->
+                                    layout + (LayoutPlan.isPinned(state) ? "" : ", which the manager has chosen"))
+                            .orElse("its own pools")
                     + (actual.isPresent() ? ": see 'spirula change-layout'" : ""));
         }
     }

@@ -42,7 +42,7 @@ public final class UpmapOptimizer {
         this.map = map;
         this.poolId = poolId;
         this.pool = pool;
-        this.maxDeviation = Math.max(1, maxDeviation);
+        this.maxDeviation = Math.max(0, maxDeviation);
         rule = map.ruleConstraints(pool);
     }
 

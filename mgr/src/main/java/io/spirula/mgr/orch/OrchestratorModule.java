@@ -24,6 +24,7 @@ import io.spirula.mgr.osd.DrainForecast;
 import io.spirula.mgr.plan.ClusterCommand;
 import io.spirula.mgr.plan.ClusterState;
 import io.spirula.mgr.plan.DiskRemoval;
+import io.spirula.mgr.plan.FaultTolerance;
 import io.spirula.mgr.plan.KnownDisk;
 import io.spirula.mgr.plan.NodePlan;
 import io.spirula.mgr.plan.Overview;
@@ -45,6 +46,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,6 +83,11 @@ public final class OrchestratorModule implements ManagerModule {
     private final SortedMap<Integer, String> refusedDrains = new TreeMap<>();
     private final Map<String, String> failures = new TreeMap<>();
     private Overview.Progress upgrade = Overview.Progress.NONE;
+
+    /** The last result of {@link #reducedTolerance}, and the maps for which it holds. Many PGs take long to compute. */
+    private List<String> tolerance = List.of();
+
+    private List<Object> toleranceVersion = List.of();
     private boolean isInRound;
     private boolean isBusy;
 
@@ -241,6 +248,7 @@ public final class OrchestratorModule implements ManagerModule {
         plans.put("retire a missing disk", now -> new DiskRemovalJob(now).superseded());
         plans.put("place the monitors", now -> new MonitorJob(now).next(waits));
         plans.put("add redundancy to the pools", now -> PoolPlan.next(now.state()));
+        plans.put("change the layout", now -> new LayoutJob(now).next(waits));
         plans.put("spread the data over the nodes", now -> NodePlan.next(now.state()));
         plans.put("upgrade a host", this::upgrade);
         Inventory[] unchanged = {null};
@@ -372,8 +380,32 @@ public final class OrchestratorModule implements ManagerModule {
                 now.areReportsComplete());
     }
 
+    /** Returns what a cluster of servers survives now, if one of its OSDs is down and its data not rebuilt. */
+    private List<String> reducedTolerance() {
+        OsdMap map = cluster.osdMap();
+        if (!hasRecords() || IntStream.range(0, map.maxOsd()).allMatch(osd -> map.isUp(osd) || !map.isIn(osd))) {
+            return List.of();
+        }
+        List<Object> version = List.of(map.epoch(), cluster.state().quorum());
+        if (!version.equals(toleranceVersion)) {
+            toleranceVersion = version;
+            ClusterState state = inventory().state();
+            tolerance = state.disks().stream().noneMatch(disk -> !map.isUp(disk.osd()))
+                    ? List.of()
+                    : List.of(
+                            "it survives " + FaultTolerance.ofDisks(state).describe("disk"),
+                            "it survives " + FaultTolerance.ofHosts(state).describe("host"));
+        }
+        return tolerance;
+    }
+
     @Override
     public void check(Consumer<HealthCheck> checks) {
+        HealthWarningFactory.ifAny(
+                checks,
+                "FAULT_TOLERANCE_REDUCED",
+                "the cluster survives less until its OSDs return",
+                reducedTolerance());
         HealthWarningFactory.ifAny(
                 checks,
                 "UPGRADE_STOPPED",

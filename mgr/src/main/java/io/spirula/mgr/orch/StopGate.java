@@ -133,7 +133,7 @@ record StopGate(Inventory inventory) {
             return Optional.of(new Refusal("some PGs have not reported since their OSDs changed", true));
         }
         OkToStopReport report = OkToStopReport.without(osds, inventory.map(), inventory.pgMap());
-        return report.isOk()
+        return report.isOkWithHandoff(inventory.map(), inventory.pgMap())
                 ? Optional.empty()
                 : lasting(report.count(OkToStopReport.PgImpact.NOT_OK) + " PGs are or would become offline");
     }

@@ -1,5 +1,6 @@
 package io.spirula.mgr.osd;
 
+import io.spirula.common.deployment.S3Pools;
 import io.spirula.common.format.NumberFormats;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapIncremental;
@@ -45,7 +46,10 @@ public final class DrainForecast {
     public Optional<String> refusal() {
         if (!forecast.unplaced.isEmpty()) {
             return Optional.of("too few OSDs or hosts would remain for all copies or shards of "
-                    + pools(forecast.unplaced) + ". Add a disk or a host first");
+                    + pools(forecast.unplaced) + ". Add a disk or a host first"
+                    + (pools(forecast.unplaced).contains(S3Pools.DATA)
+                            ? ", or choose a narrower layout with 'spirula change-layout'"
+                            : ""));
         }
         // The removal of a stopped OSD makes nothing worse, and may be what lets such PGs recover.
         if (osds.stream().anyMatch(map::isUp) && !forecast.inactive.isEmpty()) {

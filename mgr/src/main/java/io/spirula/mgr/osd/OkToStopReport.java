@@ -1,6 +1,7 @@
 package io.spirula.mgr.osd;
 
 import io.spirula.common.command.Json;
+import io.spirula.common.deployment.S3Pools;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.UpActing;
 import io.spirula.common.maps.pool.PgPool;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -56,6 +58,23 @@ public record OkToStopReport(NavigableSet<Integer> osds, Map<PgImpact, List<PgId
 
     public static OkToStopReport without(NavigableSet<Integer> osds, OsdMap map, PgMap pgMap) {
         return without(osds, map, pgMap.pgStats());
+    }
+
+    /** Returns whether clients would notice nothing, because gateways write around the PGs that serve only reads. */
+    public boolean isOkWithHandoff(OsdMap map, PgMap pgMap) {
+        return count(PgImpact.UNKNOWN_PGS) == 0
+                && groups.getOrDefault(PgImpact.NOT_OK, List.of()).stream()
+                        .allMatch(pg -> S3Pools.hasHandoff(map, pg.pool())
+                                && staysReadable(
+                                        pgMap.pgStats().getOrDefault(pg, PgStats.EMPTY),
+                                        map.dataShards(Objects.requireNonNull(map.pool(pg.pool())))));
+    }
+
+    private boolean staysReadable(PgStats stats, int needed) {
+        List<PgShard> acting = acting(stats, true);
+        List<PgShard> complete = (stats.state() & PgState.DEGRADED) != 0 ? stats.availNoMissing() : acting;
+        return (stats.state() & (PgState.ACTIVE | PgState.PEERED)) != 0
+                && left(complete).filter(acting::contains).count() >= needed;
     }
 
     private static OkToStopReport without(NavigableSet<Integer> osds, OsdMap map, Map<PgId, PgStats> pgs) {

@@ -16,39 +16,94 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The CRUSH rules through which a pool goes while its cluster grows, from the weakest to the strongest. */
-enum FailureDomain {
-    /** Each copy or shard is on another disk. */
-    OSD,
-    /** A host has at most two shards. The rule is no multi-step retry rule, which clients before squid cannot use. */
-    HOST_PAIRS,
+/**
+ * The form of a CRUSH rule through which a pool goes while its cluster grows. None is a multi-step retry rule, which
+ * clients before squid cannot use.
+ *
+ * @param perHost the most copies or shards on one host. Each is on another disk.
+ * @param hosts the number of hosts that get that many; 0 for as many as the pool needs
+ */
+record FailureDomain(int perHost, int hosts) {
+    /** Each copy or shard is on another disk, and all may be on one host. */
+    static final FailureDomain OSD = new FailureDomain(Integer.MAX_VALUE, 0);
+
     /** Each copy or shard is on another host. */
-    HOST;
+    static final FailureDomain HOST = new FailureDomain(1, 0);
+
+    static final FailureDomain HOST_PAIRS = new FailureDomain(2, 0);
 
     static final String ROOT = "default";
 
     /** Returns the failure domain of a rule, or nothing if the operator has given the rule another form. */
     static Optional<FailureDomain> of(CrushMap crush, int ruleId) {
         Rule rule = crush.rule(ruleId);
-        return rule == null || crush.itemId(ROOT) == null
-                ? Optional.empty()
-                : Stream.of(values())
-                        .filter(domain ->
-                                domain.steps(crush, rule.type() == Rule.ERASURE).equals(withoutTries(rule)))
-                        .findFirst();
+        if (rule == null || crush.itemId(ROOT) == null || withoutTries(rule).size() < 3) {
+            return Optional.empty();
+        }
+        List<RuleStep> last = withoutTries(rule).reversed();
+        return Stream.of(
+                        OSD,
+                        HOST,
+                        new FailureDomain(last.get(1).arg1(), last.get(2).arg1()))
+                .filter(domain -> domain.perHost > 0
+                        && domain.steps(crush, rule.type() == Rule.ERASURE).equals(withoutTries(rule)))
+                .findFirst();
     }
 
     /**
-     * Returns the strongest failure domain that places all copies or shards of a pool.
+     * Returns the failure domain that spreads a pool's copies or shards most evenly over the hosts, or {@link #OSD} if
+     * none lets the pool survive the loss of a host.
      *
      * @param hosts the number of working OSDs on each host that has any
      */
     static FailureDomain strongest(Layout pool, Collection<Long> hosts) {
-        if (hosts.size() >= Math.max(2, pool.size())) {
+        FailureDomain even = evenly(pool, hosts);
+        return even.perHost <= Math.max(1, pool.m()) ? even : OSD;
+    }
+
+    /** Returns the failure domain with the fewest copies or shards on one host that places them all. */
+    static FailureDomain evenly(Layout pool, Collection<Long> hosts) {
+        if (hosts.size() < 2) {
+            return OSD;
+        }
+        int perHost = Math.ceilDiv(pool.size(), hosts.size());
+        if (perHost == 1) {
             return HOST;
         }
-        boolean pairsFit = hosts.size() >= 3 && 2 * hosts.size() >= pool.size() && Collections.min(hosts) >= 2;
-        return pool.isErasure() && pool.m() >= 2 && pairsFit ? HOST_PAIRS : OSD;
+        if (!pool.isErasure()) {
+            return HOST_PAIRS.places(hosts) >= pool.size() ? HOST_PAIRS : OSD;
+        }
+        // A shard's position belongs to its host, so any host that CRUSH draws must have enough disks.
+        return Collections.min(hosts) >= perHost ? new FailureDomain(perHost, Math.ceilDiv(pool.size(), perHost)) : OSD;
+    }
+
+    /** Returns the number of copies or shards for which some hosts have a place. */
+    long places(Collection<Long> osds) {
+        return osds.stream().mapToLong(count -> Math.min(count, perHost)).sum();
+    }
+
+    boolean isStrongerThan(FailureDomain other) {
+        return perHost < other.perHost;
+    }
+
+    /** Returns the name in the names of rules, and in the records. */
+    String name() {
+        return equals(OSD)
+                ? "OSD"
+                : equals(HOST) ? "HOST" : equals(HOST_PAIRS) ? "HOST_PAIRS" : "HOSTS_" + hosts + "X" + perHost;
+    }
+
+    /** Returns the command that adds such a rule or gives it enough tries, unless a pool of that size can use it. */
+    Optional<ClusterCommand> prepare(ClusterState state, boolean isErasure, int size) {
+        OsdMap map = state.map();
+        return findRule(map.crushMap(), isErasure)
+                .map(rule -> raiseTries(map, rule, HostWeights.of(state).tries(this, size)))
+                .orElseGet(() -> Optional.of(addRule(map, isErasure)));
+    }
+
+    /** Returns the name of the rule that {@link #prepare} has made. */
+    String ruleName(CrushMap crush, boolean isErasure) {
+        return String.valueOf(crush.ruleName(findRule(crush, isErasure).orElseThrow()));
     }
 
     /** Returns the number of a rule with this failure domain, if the map has one. */
@@ -118,12 +173,13 @@ enum FailureDomain {
             steps.add(RuleStep.set(RuleStep.SET_CHOOSELEAF_TRIES, 5));
         }
         steps.add(RuleStep.take(Objects.requireNonNull(crush.itemId(ROOT))));
-        steps.addAll(
-                switch (this) {
-                    case OSD -> List.of(RuleStep.choose(choose, 0, 0));
-                    case HOST_PAIRS -> List.of(RuleStep.choose(choose, 0, host), RuleStep.choose(choose, 2, 0));
-                    case HOST -> List.of(RuleStep.choose(chooseLeaf, 0, host));
-                });
+        if (equals(OSD)) {
+            steps.add(RuleStep.choose(choose, 0, 0));
+        } else if (equals(HOST)) {
+            steps.add(RuleStep.choose(chooseLeaf, 0, host));
+        } else {
+            steps.addAll(List.of(RuleStep.choose(choose, hosts, host), RuleStep.choose(choose, perHost, 0)));
+        }
         steps.add(RuleStep.emit());
         return steps;
     }

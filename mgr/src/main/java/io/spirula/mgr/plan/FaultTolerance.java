@@ -1,5 +1,6 @@
 package io.spirula.mgr.plan;
 
+import io.spirula.common.deployment.S3Pools;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.maps.OsdState;
@@ -21,9 +22,10 @@ import java.util.stream.IntStream;
  * all PGs and from the quorum.
  *
  * @param serving the losses after which clients are still served; -1 if some have to wait already
+ * @param reading the losses after which all data can still be read without an operator; -1 if some cannot already
  * @param keeping the losses after which all data and a current monitor store still exist; -1 if data is absent already
  */
-public record FaultTolerance(int serving, int keeping) {
+public record FaultTolerance(int serving, int reading, int keeping) {
     /** Returns the tolerance for disks. Directories on one device count as one disk. */
     public static FaultTolerance ofDisks(ClusterState state) {
         return of(state, devices(state), monitor -> monitor);
@@ -59,18 +61,35 @@ public record FaultTolerance(int serving, int keeping) {
                 .toList();
         int serving = spare(monitors, state.monitors().size() / 2 + 1);
         int keeping = spare(monitors, Math.ceilDiv(state.monitors().size(), 2));
+        int reading = isOneServer(state) ? keeping : serving;
         OsdMap map = state.map();
         for (var pool : map.pools().entrySet()) {
+            int needed = PoolPlan.needed(map, pool.getValue());
+            int forService = S3Pools.hasHandoff(map, pool.getKey())
+                    ? needed
+                    : pool.getValue().minSize();
             for (UpActing pg : map.poolToUpActing(pool.getKey())) {
                 List<String> places = pg.acting().stream()
                         .filter(osd -> osd != UpActing.NONE)
                         .map(placeOfOsd)
                         .toList();
-                serving = Math.min(serving, spare(places, pool.getValue().minSize()));
-                keeping = Math.min(keeping, spare(places, PoolPlan.needed(map, pool.getValue())));
+                serving = Math.min(serving, spare(places, forService));
+                reading = Math.min(reading, spare(places, needed));
+                keeping = Math.min(keeping, spare(places, needed));
             }
         }
-        return new FaultTolerance(serving, keeping);
+        return new FaultTolerance(serving, reading, keeping);
+    }
+
+    /** Returns whether one server has all monitors and OSDs in its directories, and so can read from half of them. */
+    public static boolean isOneServer(ClusterState state) {
+        return state.monitors().keySet().stream()
+                        .allMatch(name -> state.diskOf(name).isPresent())
+                && state.disks().stream().map(KnownDisk::host).distinct().count() == 1
+                && IntStream.range(0, state.map().maxOsd())
+                        .filter(osd -> state.map().exists(osd) && !state.isDestroyed(osd))
+                        .allMatch(osd ->
+                                state.disks().stream().anyMatch(disk -> disk.osd() == osd && !disk.isAttached()));
     }
 
     /** Returns how many of the places can be lost so that {@code needed} members remain, given each member's place. */
@@ -134,7 +153,10 @@ public record FaultTolerance(int serving, int keeping) {
      * @param unit {@code disk} or {@code host}
      */
     public String describe(String unit) {
-        String now = serving < 0 ? "; some clients have to wait until absent disks return or are replaced" : "";
+        String now = serving >= 0
+                ? ""
+                : "; some " + (reading < 0 ? "clients" : "writes")
+                        + " have to wait until absent disks return or are replaced";
         if (keeping <= 0) {
             return "NO loss of a " + unit + now;
         }
@@ -142,9 +164,13 @@ public record FaultTolerance(int serving, int keeping) {
         if (serving >= keeping) {
             return kept + ", and keeps serving";
         }
-        return kept
-                + (serving > 0 ? ", but pauses after more than " + count(serving, unit) : ", but pauses then")
-                + now;
+        String onlyReads = reading > Math.max(0, serving) ? "serves only reads " + after(serving, unit) : "";
+        String pauses = reading < keeping ? "pauses " + after(reading, unit) : "";
+        return kept + ", but " + onlyReads + (onlyReads.isEmpty() || pauses.isEmpty() ? "" : ", and ") + pauses + now;
+    }
+
+    private static String after(int losses, String unit) {
+        return losses > 0 ? "after more than " + count(losses, unit) : "then";
     }
 
     private static String count(int number, String unit) {

@@ -55,9 +55,44 @@ record HostWeights(List<List<Long>> hosts, long total) {
         return weights.stream().mapToLong(weight -> weight).sum();
     }
 
+    int disks() {
+        return hosts.stream().mapToInt(List::size).sum();
+    }
+
+    /**
+     * Returns whether all OSDs with a weight work. Otherwise the shape of the cluster may only seem to have changed.
+     */
+    boolean isComplete() {
+        return sum(sums()) == total;
+    }
+
+    /** Returns the raw bytes that a perfectly balanced pool can fill. No disk gets two of its copies or shards. */
+    long capacity(FailureDomain domain, int size) {
+        // The weight of one position in all PGs. If the hosts have room for some, they have room for less.
+        double low = 0;
+        double high = sum(sums()) + 1.0;
+        for (int step = 0; step < 64; step++) {
+            double position = (low + high) / 2;
+            double room = 0;
+            for (List<Long> osds : hosts) {
+                room += Math.min(
+                        domain.perHost(),
+                        osds.stream()
+                                .mapToDouble(weight -> Math.min(1, weight / position))
+                                .sum());
+            }
+            if (room >= size - 1e-9) {
+                low = position;
+            } else {
+                high = position;
+            }
+        }
+        return (long) (low * size * BYTES_PER_WEIGHT);
+    }
+
     /** Returns whether the hosts have room for this many raw bytes, if a pool of that size had all of them. */
     boolean haveRoom(FailureDomain domain, int size, long bytes) {
-        long mostOnOne = Math.ceilDiv(bytes, size) * (domain == FailureDomain.HOST_PAIRS ? 2 : 1);
+        long mostOnOne = Math.ceilDiv(bytes, size) * Math.min(size, domain.perHost());
         return sums().stream()
                         .mapToLong(weight -> Math.min(mostOnOne, (long) (FULLEST * BYTES_PER_WEIGHT * weight)))
                         .sum()
@@ -69,14 +104,12 @@ record HostWeights(List<List<Long>> hosts, long total) {
      * Ceph's usual number often misses a small disk or host that the pool cannot do without.
      */
     int tries(FailureDomain domain, int size) {
-        return switch (domain) {
-            case OSD -> tries(hosts.stream().flatMap(List::stream).toList(), total, size);
-            case HOST -> tries(sums(), total, size);
-            case HOST_PAIRS ->
-                hosts.stream()
-                        .mapToInt(osds -> tries(osds, sum(osds), 2))
-                        .reduce(tries(sums(), total, Math.ceilDiv(size, 2)), Math::max);
-        };
+        if (domain.equals(FailureDomain.OSD)) {
+            return tries(hosts.stream().flatMap(List::stream).toList(), total, size);
+        }
+        return hosts.stream()
+                .mapToInt(osds -> domain.perHost() == 1 ? 0 : tries(osds, sum(osds), domain.perHost()))
+                .reduce(tries(sums(), total, Math.ceilDiv(size, domain.perHost())), Math::max);
     }
 
     private static int tries(List<Long> weights, long total, int places) {

@@ -14,12 +14,13 @@ import java.util.regex.Pattern;
  */
 public record Layout(int k, int m) {
     private static final Pattern COPIES = Pattern.compile("copies=([123])");
-    private static final Pattern CODE = Pattern.compile("([2-9]|1[0-6])\\+([23])");
+    private static final Pattern CODE = Pattern.compile("([2-9]|1[0-6])\\+([2-8])");
 
-    /** Returns the default for a new cluster. With fewer than three disks, the copies are added when disks are. */
-    public static Layout forDisks(int disks) {
-        return new Layout(disks < 4 ? 1 : disks < 6 ? 2 : 4, 2);
-    }
+    /** Three whole copies. With fewer than three disks, they are added when disks are. */
+    public static final Layout THREE_COPIES = new Layout(1, 2);
+
+    /** The word with which an operator leaves the choice to the manager. */
+    public static final String AUTO = "auto";
 
     /**
      * Parses the result of {@link #toString}.
@@ -32,12 +33,11 @@ public record Layout(int k, int m) {
             return new Layout(1, Integer.parseInt(copies.group(1)) - 1);
         }
         Matcher code = CODE.matcher(text);
-        // Smaller codes would survive the loss of one of three hosts, which four copies of the index might not.
-        if (code.matches() && !text.matches("[23]\\+3")) {
+        if (code.matches()) {
             return new Layout(Integer.parseInt(code.group(1)), Integer.parseInt(code.group(2)));
         }
-        throw new ConfigException("'" + text + "' is no layout: give copies=1 to copies=3, or a code from 2+2 to 16+2"
-                + " or from 4+3 to 16+3");
+        throw new ConfigException(
+                "'" + text + "' is no layout: give auto, copies=1 to copies=3, or a code from 2+2 to 16+8");
     }
 
     /** Returns the layout that a pool has. */

@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 
 /**
  * Chooses the places of the monitors: labeled disks, and the homes of servers. Servers with a layout get up to five, so
- * that the monitors survive as many lost disks as the data. Other clusters get three, in homes. From three hosts on, no
- * host has half of them. Monitors change one at a time. One that works is removed after its successor has joined, and a
- * dead one before, because a larger map may need a larger quorum.
+ * that the monitors survive as many lost disks as the data. Other clusters get three, in homes. Two hosts have half of
+ * them each, and of more hosts none has. Monitors change one at a time. One that works is removed after its successor
+ * has joined, and a dead one before, because a larger map may need a larger quorum.
  *
  * <p>Even numbers are intended. With two or four monitors, every quorum includes one of any half, so that half of the
  * disks know every decision, and cannot decide anything by themselves.
@@ -57,8 +57,11 @@ public record MonitorPlan(ClusterState state, List<String> wanted) {
         boolean poolsSpread = state.map().pools().values().stream()
                 .noneMatch(pool -> FailureDomain.of(state.map().crushMap(), pool.crushRule())
                         .equals(Optional.of(FailureDomain.OSD)));
-        boolean spreads = pairsFit || perHost.size() > 3 || perHost.size() == 3 && poolsSpread;
-        int mostPerHost = !spreads ? MOST : pairsFit ? 2 : 1;
+        // Each of two hosts gets half of the monitors, so that either knows every decision.
+        boolean halves =
+                perHost.size() == 2 && poolsSpread && PoolPlan.layout(state).isPresent();
+        boolean spreads = pairsFit || perHost.size() > 3 || perHost.size() == 3 && poolsSpread || halves;
+        long mostPerHost = halves ? Math.min(2, Collections.min(perHost.values())) : !spreads ? MOST : pairsFit ? 2 : 1;
         long most = PoolPlan.layout(state).isPresent()
                 ? MOST
                 : WITHOUT_LAYOUT

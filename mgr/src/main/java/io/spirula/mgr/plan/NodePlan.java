@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -38,6 +39,16 @@ public final class NodePlan {
     /** Returns whether a server has told its node, and so may share a CRUSH host with others. */
     public static boolean knowsNodeOf(ClusterState state, String host) {
         return state.records().containsKey(NODES + host);
+    }
+
+    /** Returns the most shards that this plan can keep on different nodes, if any servers share one. */
+    public static int widestLayout(ClusterState state) {
+        List<String> nodes = state.records().entrySet().stream()
+                .filter(record -> record.getKey().startsWith(NODES))
+                .map(Map.Entry::getValue)
+                .toList();
+        int distinct = Set.copyOf(nodes).size();
+        return distinct < nodes.size() ? distinct : Integer.MAX_VALUE;
     }
 
     /** Returns a name that the disks of one machine share, as far as this plan has brought them together. */

@@ -5,11 +5,11 @@ import static io.spirula.mgr.plan.ClusterCommand.removeRecord;
 import static io.spirula.mgr.plan.ClusterCommand.setOption;
 import static io.spirula.mgr.plan.ClusterCommand.setPool;
 
+import io.spirula.common.deployment.LayoutRequest;
 import io.spirula.common.deployment.S3Pools;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
-import io.spirula.crush.CrushMap;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 
 /**
  * Creates the pools of a new cluster, and adds redundancy to all pools as disks and hosts are added. Never lowers a
- * pool's size, {@code min_size} or failure domain. All commands can be repeated.
+ * pool's protection, or its {@code min_size}. All commands can be repeated.
  */
 public final class PoolPlan {
     /** The pool for RBD images, under the name that {@code rbd} uses by default. */
@@ -39,13 +39,16 @@ public final class PoolPlan {
     /** The record with the default number of copies. Only pools that have this number get more. */
     private static final String COPIES = "copies";
 
-    /** The record that exists once new pools get the host as their failure domain. */
+    /**
+     * The record with the failure domain of new pools, unless that is the disk. In release 0.2, true stands for HOST.
+     */
     private static final String BY_HOST = "by-host";
 
     /** The records with the last failure domain that each pool has got, so that an operator can take it back. */
     private static final String DOMAIN = "failure-domain/";
 
     private static final int FIRST_PGS = 8;
+    private static final int SHARDS_PER_DISK = 48;
 
     /** The pools that must survive the same losses as the S3 data. */
     static final List<String> S3_METADATA = List.of(S3Pools.META, S3Pools.INDEX);
@@ -57,19 +60,26 @@ public final class PoolPlan {
         return Optional.ofNullable(state.records().get(LAYOUT)).map(Layout::parse);
     }
 
-    /** Returns the steps that complete a new cluster. The commands of one step can run at the same time. */
-    public static List<List<ClusterCommand>> creation(Layout layout, int disks) {
+    /**
+     * Returns the steps that complete a new cluster. The commands of one step can run at the same time.
+     *
+     * @param isPinned whether the operator has chosen the layout
+     */
+    public static List<List<ClusterCommand>> creation(Layout layout, boolean isPinned, int disks) {
         int copies = Math.min(disks, layout.copies());
         List<ClusterCommand> settings = new ArrayList<>(List.of(
                 setOption("osd_pool_default_size", copies),
                 setOption("mon_osd_reporter_subtree_level", "osd"),
                 putRecord(COPIES, copies),
                 ClusterCommand.of("mgr module enable", "module", "dashboard")));
-        if (layout.isErasure()) {
-            settings.add(setProfile(layout));
-        }
+        settings.add(isPinned ? removeRecord(LayoutPlan.AUTO) : putRecord(LayoutPlan.AUTO, 1));
         Map<String, Integer> pgNums = new LinkedHashMap<>(S3Pools.pgNums());
         pgNums.put(RBD, FIRST_PGS);
+        pgNums.put(S3Pools.DATA, dataPgs(layout.isErasure() ? layout.size() : copies, disks));
+        if (layout.isErasure()) {
+            settings.add(setProfile(layout));
+            pgNums.put(S3Pools.HANDOFF, FIRST_PGS);
+        }
         List<ClusterCommand> pools = new ArrayList<>();
         List<ClusterCommand> properties = new ArrayList<>();
         pgNums.forEach((pool, pgNum) -> {
@@ -81,19 +91,30 @@ public final class PoolPlan {
                         pool,
                         "pg_num",
                         pgNum,
+                        "pg_num_min",
+                        pgNum,
                         "pool_type",
                         "erasure",
                         "erasure_code_profile",
                         profileName(layout)));
             } else {
                 // The autoscaler would give even an empty pool 32 PGs, each of which costs memory.
-                int least = List.of(S3Pools.DATA, S3Pools.INDEX, RBD).contains(pool) ? pgNum : 1;
+                int least = List.of(S3Pools.DATA, S3Pools.INDEX, S3Pools.HANDOFF, RBD)
+                                .contains(pool)
+                        ? pgNum
+                        : 1;
                 pools.add(ClusterCommand.of("osd pool create", "pool", pool, "pg_num", least, "pg_num_min", least));
             }
             properties.add(ClusterCommand.of(
                     "osd pool application enable", "pool", pool, "app", pool.equals(RBD) ? "rbd" : "rgw"));
         });
         return List.of(settings, pools, properties, List.of(putRecord(LAYOUT, layout)));
+    }
+
+    /** Returns the number of PGs with which the balancer can fill all disks to within about two percent. */
+    static int dataPgs(int size, int disks) {
+        int needed = disks <= size ? 0 : Math.ceilDiv(SHARDS_PER_DISK * disks, size);
+        return Math.max(S3Pools.DATA_PGS, Integer.highestOneBit(Math.max(1, needed - 1)) << 1);
     }
 
     /** Returns whether the plugin isa is faster, because its factors for a code are the first powers of 2. */
@@ -130,7 +151,9 @@ public final class PoolPlan {
                         minSizes(state),
                         furtherCopy(state),
                         fourthCopy(state),
-                        failureDomains(state))
+                        failureDomains(state),
+                        fewerCopies(state),
+                        handoffPool(state))
                 .filter(commands -> !commands.isEmpty())
                 .findFirst()
                 .orElse(List.of());
@@ -180,13 +203,33 @@ public final class PoolPlan {
         return Integer.parseInt(state.records().getOrDefault(COPIES, "3"));
     }
 
+    /**
+     * Returns the number of copies for replicated pools. Two hosts get two each, so that either can go on alone.
+     *
+     * @param hosts the number of working OSDs on each host
+     */
+    static int copiesFor(Layout layout, Collection<Long> hosts) {
+        if (hosts.size() == 2 && layout.copies() > 2) {
+            return (int) FailureDomain.HOST_PAIRS.places(hosts);
+        }
+        return (int) Math.min(layout.copies(), hosts.size() < 2 ? FailureDomain.OSD.places(hosts) : hosts.size());
+    }
+
     private static boolean canAddCopy(ClusterState state) {
-        Collection<Long> hosts = hosts(state);
-        long places = state.records().containsKey(BY_HOST)
-                ? hosts.size()
-                : hosts.stream().mapToLong(osds -> osds).sum();
-        return copies(state)
-                < Math.min(places, layout(state).map(Layout::copies).orElse(0));
+        HostWeights weights = HostWeights.of(state);
+        int copies = copies(state);
+        if (copies
+                >= layout(state)
+                        .map(layout -> copiesFor(layout, weights.counts()))
+                        .orElse(0)) {
+            return false;
+        }
+        // A third host may only be off.
+        return weights.hosts().size() != 2
+                || copies < 2
+                || weights.isComplete()
+                        && weights.haveRoom(
+                                FailureDomain.HOST_PAIRS, copies + 1, state.rawBytes() / copies * (copies + 1));
     }
 
     /**
@@ -200,11 +243,16 @@ public final class PoolPlan {
         List<ClusterCommand> commands = new ArrayList<>(List.of(setOption("osd_pool_default_size", copies + 1)));
         for (var entry : state.map().pools().entrySet()) {
             PgPool pool = entry.getValue();
-            boolean fits = FailureDomain.of(state.map().crushMap(), pool.crushRule())
-                    .filter(domain ->
-                            domain == FailureDomain.OSD || hosts(state).size() > copies)
-                    .isPresent();
-            if (pool.isReplicated() && pool.size() == copies && !pool.has(PoolFlag.NOSIZECHANGE) && fits) {
+            FailureDomain domain =
+                    FailureDomain.of(state.map().crushMap(), pool.crushRule()).orElse(null);
+            if (pool.isReplicated() && pool.size() == copies && !pool.has(PoolFlag.NOSIZECHANGE) && domain != null) {
+                if (domain.places(hosts(state)) <= copies) {
+                    FailureDomain wider = FailureDomain.strongest(new Layout(1, copies), hosts(state));
+                    if (wider.equals(FailureDomain.OSD)) {
+                        continue;
+                    }
+                    return setDomain(state, entry.getKey(), wider, copies + 1);
+                }
                 if (state.actingSizes().getOrDefault(entry.getKey(), 0) < copies) {
                     return List.of();
                 }
@@ -235,56 +283,156 @@ public final class PoolPlan {
                 .filter(name -> {
                     PgPool pool = map.pool(map.poolId(name));
                     return layout(state).orElseThrow().m() > 2
+                            && LayoutPlan.next(state).isEmpty()
                             && pool != null
                             && pool.size() == 3
                             && !pool.has(PoolFlag.NOSIZECHANGE)
                             && FailureDomain.of(map.crushMap(), pool.crushRule())
-                                    .filter(domain -> domain == FailureDomain.OSD
-                                            || hosts(state).size() > 3)
+                                    .filter(domain -> domain.equals(FailureDomain.OSD)
+                                            || domain.equals(FailureDomain.HOST)
+                                                    && hosts(state).size() > 3)
                                     .isPresent();
                 })
                 .map(name -> setPool(name, "size", 4))
                 .toList();
     }
 
+    /** Takes that copy back after a change to a code with two parity shards, so that a fourth host can leave. */
+    static List<ClusterCommand> withoutFourthCopy(ClusterState state, Layout next) {
+        OsdMap map = state.map();
+        return S3_METADATA.stream()
+                .filter(name -> {
+                    PgPool pool = map.pool(map.poolId(name));
+                    return layout(state).orElseThrow().m() > 2
+                            && next.m() <= 2
+                            && copies(state) == 3
+                            && pool != null
+                            && pool.size() == 4
+                            && !pool.has(PoolFlag.NOSIZECHANGE);
+                })
+                .map(name -> setPool(name, "size", 3))
+                .toList();
+    }
+
     private static List<ClusterCommand> failureDomains(ClusterState state) {
         OsdMap map = state.map();
-        CrushMap crush = map.crushMap();
         HostWeights weights = HostWeights.of(state);
         Collection<Long> hosts = weights.counts();
-        List<ClusterCommand> commands = new ArrayList<>();
-        if (hosts.size() >= Math.max(2, copies(state)) && !state.records().containsKey(BY_HOST)) {
-            Optional<Integer> rule = FailureDomain.HOST.findRule(crush, false);
-            if (rule.isEmpty()) {
-                return List.of(FailureDomain.HOST.addRule(map, false));
-            }
-            commands.add(setOption("osd_pool_default_crush_rule", rule.get()));
-            if (hosts.size() >= 3) {
-                commands.add(setOption("mon_osd_reporter_subtree_level", "host"));
-            }
-            commands.add(putRecord(BY_HOST, true));
+        List<ClusterCommand> commands = new ArrayList<>(defaultRule(state, weights));
+        if (!commands.isEmpty()) {
+            return commands;
         }
         for (var entry : map.pools().entrySet()) {
             PgPool pool = entry.getValue();
             FailureDomain wanted = FailureDomain.strongest(Layout.of(map, pool), hosts);
-            if (FailureDomain.of(crush, pool.crushRule()).orElse(wanted).compareTo(wanted) < 0
+            FailureDomain present =
+                    FailureDomain.of(map.crushMap(), pool.crushRule()).orElse(wanted);
+            // A host has gone for good. The rule gives way, because a pool with too few members cannot even be emptied.
+            boolean lacksPlaces = weights.isComplete() && present.places(hosts) < pool.size();
+            wanted = lacksPlaces ? FailureDomain.evenly(Layout.of(map, pool), hosts) : wanted;
+            if ((lacksPlaces
+                            ? isRetired(state, entry.getKey())
+                                    || pool.isReplicated() && !wanted.equals(FailureDomain.OSD)
+                            : wanted.isStrongerThan(present))
+                    && weights.disks() >= pool.size()
                     && weights.haveRoom(wanted, pool.size(), state.rawBytes())
                     && !wanted.name().equals(state.records().get(DOMAIN + entry.getKey()))) {
-                Optional<Integer> rule = wanted.findRule(crush, pool.isErasure());
-                if (rule.isEmpty()) {
-                    return List.of(wanted.addRule(map, pool.isErasure()));
+                Optional<ClusterCommand> preparation = wanted.prepare(state, pool.isErasure(), pool.size());
+                if (preparation.isPresent()) {
+                    return List.of(preparation.get());
                 }
-                Optional<ClusterCommand> tries =
-                        FailureDomain.raiseTries(map, rule.get(), weights.tries(wanted, pool.size()));
-                if (tries.isPresent()) {
-                    return List.of(tries.get());
-                }
-                commands.add(
-                        setPool(name(state, entry.getKey()), "crush_rule", String.valueOf(crush.ruleName(rule.get()))));
-                commands.add(putRecord(DOMAIN + entry.getKey(), wanted));
+                commands.addAll(setDomain(state, entry.getKey(), wanted, pool.size()));
             }
         }
         return commands;
+    }
+
+    private static boolean isRetired(ClusterState state, long pool) {
+        return LayoutRequest.last(state.map()).stream()
+                .anyMatch(
+                        request -> LayoutRequest.retiredBy(state.map(), request).contains(name(state, pool)));
+    }
+
+    /** Returns the commands that give new pools the strongest rule for the default number of copies. */
+    private static List<ClusterCommand> defaultRule(ClusterState state, HostWeights weights) {
+        FailureDomain wanted = FailureDomain.strongest(new Layout(1, copies(state) - 1), weights.counts());
+        String recorded = state.records().getOrDefault(BY_HOST, "");
+        boolean isRecorded = wanted.name().equals(recorded.equals("true") ? FailureDomain.HOST.name() : recorded);
+        if (isRecorded
+                || wanted.equals(FailureDomain.OSD)
+                || !wanted.equals(FailureDomain.HOST) && !weights.isComplete()) {
+            return List.of();
+        }
+        return wanted.prepare(state, false, copies(state))
+                .map(List::of)
+                .orElseGet(() -> List.of(
+                        setOption(
+                                "osd_pool_default_crush_rule",
+                                wanted.findRule(state.map().crushMap(), false).orElseThrow()),
+                        setOption(
+                                "mon_osd_reporter_subtree_level",
+                                weights.hosts().size() >= 3 ? "host" : "osd"),
+                        putRecord(BY_HOST, wanted.name())));
+    }
+
+    /** Returns the next commands towards another rule for a pool. */
+    private static List<ClusterCommand> setDomain(ClusterState state, long id, FailureDomain domain, int size) {
+        boolean isErasure = Objects.requireNonNull(state.map().pool(id)).isErasure();
+        return domain.prepare(state, isErasure, size)
+                .map(List::of)
+                .orElseGet(() -> List.of(
+                        setPool(
+                                name(state, id),
+                                "crush_rule",
+                                domain.ruleName(state.map().crushMap(), isErasure)),
+                        putRecord(DOMAIN + id, domain.name())));
+    }
+
+    /** Takes the fourth copy of two hosts back when a third one can have a copy of its own. */
+    private static List<ClusterCommand> fewerCopies(ClusterState state) {
+        HostWeights weights = HostWeights.of(state);
+        if (copies(state) < 4
+                || weights.hosts().size() < 3
+                || !weights.haveRoom(FailureDomain.HOST, 3, state.rawBytes())) {
+            return List.of();
+        }
+        Optional<ClusterCommand> preparation = FailureDomain.HOST.prepare(state, false, 3);
+        if (preparation.isPresent()) {
+            return List.of(preparation.get());
+        }
+        List<ClusterCommand> commands = new ArrayList<>(List.of(setOption("osd_pool_default_size", 3)));
+        state.map().pools().forEach((id, pool) -> {
+            if (pool.isReplicated()
+                    && pool.size() == 4
+                    && !pool.has(PoolFlag.NOSIZECHANGE)
+                    && FailureDomain.of(state.map().crushMap(), pool.crushRule())
+                            .isPresent()) {
+                commands.addAll(setDomain(state, id, FailureDomain.HOST, 3));
+                commands.add(setPool(name(state, id), "size", 3));
+            }
+        });
+        commands.add(putRecord(COPIES, 3));
+        return commands;
+    }
+
+    /** Creates the handoff pool beside an erasure-coded data pool, once new pools get a rule that fits. */
+    private static List<ClusterCommand> handoffPool(ClusterState state) {
+        OsdMap map = state.map();
+        PgPool data = map.pool(map.poolId(S3Pools.defaultDataPool(map)));
+        PgPool handoff = map.pool(map.poolId(S3Pools.HANDOFF));
+        if (data == null || !data.isErasure()) {
+            return List.of();
+        }
+        if (handoff == null) {
+            return List.of(ClusterCommand.of(
+                    "osd pool create", "pool", S3Pools.HANDOFF, "pg_num", FIRST_PGS, "pg_num_min", FIRST_PGS));
+        }
+        if (handoff.applications().isEmpty()) {
+            return List.of(ClusterCommand.of("osd pool application enable", "pool", S3Pools.HANDOFF, "app", "rgw"));
+        }
+        return data.has(PoolFlag.NODELETE) && !handoff.has(PoolFlag.NODELETE)
+                ? List.of(setPool(S3Pools.HANDOFF, "nodelete", true))
+                : List.of();
     }
 
     /** Returns the number of copies or shards from which an object of a pool can be read. */
@@ -299,9 +447,9 @@ public final class PoolPlan {
     /** Returns a warning if a pool needs more working hosts than the cluster has. */
     public static Optional<String> unplaceable(ClusterState state) {
         int needed = state.map().pools().values().stream()
-                .filter(pool -> FailureDomain.of(state.map().crushMap(), pool.crushRule())
-                        .equals(Optional.of(FailureDomain.HOST)))
-                .mapToInt(PgPool::size)
+                .mapToInt(pool -> FailureDomain.of(state.map().crushMap(), pool.crushRule())
+                        .map(domain -> Math.ceilDiv(pool.size(), domain.perHost()))
+                        .orElse(0))
                 .max()
                 .orElse(0);
         return needed > hosts(state).size()
@@ -310,13 +458,16 @@ public final class PoolPlan {
                 : Optional.empty();
     }
 
-    /** Returns whether a further host needs two disks, because a pool will put two shards on it. */
-    public static boolean needsPairOfDisks(ClusterState state) {
+    /** Returns the number of disks that a further host needs, because a pool will put that many shards on it. */
+    public static int disksOfFurtherHost(ClusterState state) {
         int hosts = hosts(state).size() + 1;
         return state.map().pools().values().stream()
-                .anyMatch(pool -> hosts < pool.size()
+                .filter(pool -> pool.isErasure()
                         && FailureDomain.of(state.map().crushMap(), pool.crushRule())
-                                .equals(Optional.of(FailureDomain.HOST_PAIRS)));
+                                .filter(domain -> !domain.equals(FailureDomain.OSD))
+                                .isPresent())
+                .mapToInt(pool -> Math.ceilDiv(pool.size(), hosts))
+                .reduce(1, Math::max);
     }
 
     private static Collection<Long> hosts(ClusterState state) {

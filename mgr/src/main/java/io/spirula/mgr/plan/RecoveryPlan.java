@@ -1,10 +1,12 @@
 package io.spirula.mgr.plan;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.spirula.common.deployment.S3Pools;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.UpActing;
 import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.types.PgId;
 import io.spirula.librados.AsyncRados;
 import java.util.ArrayList;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The decisions of {@code spirula recover}, which lets a cluster serve without disks that it normally waits for. */
@@ -56,6 +59,32 @@ public final class RecoveryPlan {
                                 .map(osd -> ClusterCommand.of("osd lost", "id", osd, "yes_i_really_mean_it", true))
                                 .toList()
                         : serveWithout(state, lost));
+    }
+
+    /**
+     * Returns the commands that let a copy of the cluster in memory serve from any OSDs that can prove their state, and
+     * keep it from moving data. Its gateways then refuse all changes.
+     */
+    public static List<ClusterCommand> forCopyInMemory(OsdMap map) {
+        List<ClusterCommand> commands = new ArrayList<>();
+        Stream.of("noout", "noin", "nobackfill", "norecover", "noscrub", "nodeep-scrub", "nosnaptrim")
+                .forEach(flag -> commands.add(ClusterCommand.of("osd set", "key", flag)));
+        List<String> up = IntStream.range(0, map.maxOsd())
+                .filter(map::isUp)
+                .mapToObj(Integer::toString)
+                .toList();
+        if (!up.isEmpty()) {
+            commands.add(ClusterCommand.of("osd down", "ids", up, "definitely_dead", true));
+        }
+        map.pools().forEach((id, pool) -> {
+            if (pool.applications().containsKey("rgw")
+                    && !pool.has(PoolFlag.NOSIZECHANGE)) { // A gateway writes when it starts.
+                commands.add(ClusterCommand.setPool(
+                        String.valueOf(map.poolName(id)), "min_size", PoolPlan.needed(map, pool)));
+            }
+        });
+        commands.add(LayoutPlan.tag(S3Pools.CONTROL, S3Pools.READ_ONLY_KEY, true));
+        return commands;
     }
 
     /**

@@ -11,6 +11,7 @@ import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandOutputFormats;
 import io.spirula.common.command.Json;
 import io.spirula.common.config.Config;
+import io.spirula.common.deployment.S3Pools;
 import io.spirula.common.env.Futures;
 import io.spirula.common.format.NumberFormats;
 import io.spirula.common.maps.fs.FsMap;
@@ -66,7 +67,14 @@ record VolumeCommands(ClusterView cluster, LocalMonitorClient monitor, PgMap pgM
             throw new CommandException(Errno.EINVAL, "filesystem already exists with name '" + name + "'");
         }
         return run("osd pool create", Map.of("pool", metadata))
-                .thenCompose(o -> run("osd pool create", Map.of("pool", data, "bulk", true)))
+                // Beside a data pool for S3, a bulk pool would take most PGs even while it is empty.
+                .thenCompose(o -> run(
+                        "osd pool create",
+                        Map.of(
+                                "pool",
+                                data,
+                                "bulk",
+                                cluster.osdMap().poolId(S3Pools.defaultDataPool(cluster.osdMap())) < 0)))
                 .thenCompose(o -> createOn(name, metadata, data));
     }
 

@@ -5,8 +5,11 @@ import io.spirula.common.config.OptionSupportCheck;
 import io.spirula.common.value.HostPort;
 import io.spirula.host.HostDiagnosis;
 import io.spirula.host.InstalledRelease;
+import io.spirula.mgr.plan.ClusterState;
+import io.spirula.mgr.plan.FaultTolerance;
 import io.spirula.mgr.plan.HostRecord;
 import io.spirula.mgr.plan.HostReport;
+import io.spirula.mgr.plan.LayoutPlan;
 import io.spirula.mgr.plan.Overview;
 import java.io.IOException;
 import java.io.InputStream;
@@ -53,6 +56,12 @@ record StatusAndDoctorCommands(Deployment deployment, PrintStream out) {
         overview.removals().forEach((osd, progress) -> out.println("removing osd." + osd + ": " + progress));
         if (!overview.upgradeProgress().waitsFor().isEmpty()) {
             out.println("upgrading: " + overview.upgradeProgress().waitsFor());
+        }
+        ClusterState state = deployment.state();
+        LayoutPlan.describe(state).forEach(line -> out.println("layout       " + line));
+        if (!state.map().pools().isEmpty()) {
+            out.println("survives     " + FaultTolerance.ofDisks(state).describe("disk"));
+            out.println("survives     " + FaultTolerance.ofHosts(state).describe("host"));
         }
         out.println(deployment.cluster().run("health").path("status").asText());
         if (!overview.unhealthy().isEmpty()) {

@@ -13,7 +13,6 @@ import io.spirula.common.config.RgwConf;
 import io.spirula.common.crypto.AesGcm;
 import io.spirula.common.daemon.DaemonMainRunner;
 import io.spirula.common.daemon.DaemonOwner;
-import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.value.Sizes;
@@ -26,24 +25,23 @@ import io.spirula.host.Server;
 import io.spirula.host.ServerConf;
 import io.spirula.host.ServerOptions;
 import io.spirula.host.daemon.IdleMemoryRelease;
+import io.spirula.host.disk.DiskContents;
 import io.spirula.host.disk.DiskDirectory;
 import io.spirula.host.disk.DiskSet;
 import io.spirula.host.peer.ClusterSecret;
 import io.spirula.host.peer.Peer;
 import io.spirula.host.peer.PeerOptions;
-import io.spirula.librados.RadosEnvironment;
 import io.spirula.librados.RadosException;
 import io.spirula.mgr.plan.Layout;
 import io.spirula.rgw.daemon.RootKey;
-import io.spirula.rgw.migration.PoolMigration;
 import io.spirula.rgw.storage.User;
 import io.spirula.tools.cli.ProgramVersion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.Security;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -154,6 +152,11 @@ public final class ServerCommands {
                 description = "Keep only a monitor in the one DIR, and get OSDs from 'spirula add-osd'.")
         boolean isHome;
 
+        @Option(
+                names = "--witness",
+                description = "Only vote, in a small DIR, so that either of two machines may fail.")
+        boolean isWitness;
+
         @Option(names = "--process-per-disk", description = "Run each OSD in a process of its own.")
         boolean hasProcessPerDisk;
 
@@ -245,7 +248,7 @@ public final class ServerCommands {
         @Option(
                 names = "--layout",
                 paramLabel = "LAYOUT",
-                description = "The redundancy of a new cluster, such as copies=3 or 4+2 (default: by its disks).")
+                description = "Pin the redundancy of a new cluster, such as copies=3 or 4+2 (default: auto).")
         @Nullable
         String layout;
 
@@ -350,6 +353,8 @@ public final class ServerCommands {
         }
 
         ServerOptions options(Map<String, String> environment) {
+            isHome |= isWitness;
+            lacksGateway |= isWitness;
             if (memory != null) {
                 ConfigValueParser.parse("--memory", memory, Sizes::bytes);
             }
@@ -393,7 +398,13 @@ public final class ServerCommands {
                             || consolePort != null
                             || !lacksGateway)) {
                 throw new ConfigException(
-                        "--home needs one directory and --no-gateway, and excludes --peers, --layout and --console-port");
+                        (isWitness ? "--witness needs one directory" : "--home needs one directory and --no-gateway")
+                                + ", and excludes --peers, --layout and --console-port");
+            }
+            if (isWitness
+                    && join == null
+                    && !(new DiskDirectory(directories.getFirst()).examine() instanceof DiskContents.Labeled)) {
+                throw new ConfigException("a new witness needs --join TOKEN: get one with 'spirula token'");
             }
             return new ServerOptions(
                     directories,
@@ -406,7 +417,7 @@ public final class ServerCommands {
                     consolePort != null ? consolePort : file.consolePort(),
                     monitorPort,
                     address != null ? address : file.address(),
-                    layout == null ? null : Layout.parse(layout),
+                    pinned(layout),
                     join == null ? null : JoinToken.decode(join),
                     ifEmpty.equals("create"),
                     !lacksGateway,
@@ -447,36 +458,48 @@ public final class ServerCommands {
             name = "change-layout",
             description = "Move the S3 data of running servers to another redundancy.",
             footer = "spirula change-layout /mnt/disk1 4+2")
-    public static final class ChangeLayout implements Runnable {
+    public static final class ChangeLayout implements Callable<Integer> {
         @Parameters(
                 index = "0",
                 paramLabel = "DIR",
                 description = "A disk of a running server, or another directory with a ceph.conf.")
         Path directory = Path.of("");
 
-        @Parameters(index = "1", paramLabel = "LAYOUT", description = "The new layout, such as copies=3, 2+2 or 8+3.")
-        String layout = "";
+        @Parameters(
+                index = "1",
+                arity = "0..1",
+                paramLabel = "LAYOUT",
+                description = "The layout to pin, such as copies=3 or 8+4, or auto to let the manager choose.")
+        @Nullable
+        String layout;
 
         @Option(names = "--dry-run", description = "Only show what would move, and check the disks and the space.")
         boolean isDryRun;
 
-        @Option(
-                names = "--upload-wait",
-                paramLabel = "TIME",
-                description = "The time for uploads that have begun in the old pool (default: 15m).")
-        @Nullable
-        String uploadWait;
+        @Option(names = "--pause", description = "Let old data stay where it is for now.")
+        boolean pauses;
+
+        @Option(names = "--resume", description = "Let old data move again.")
+        boolean resumes;
 
         @Override
-        public void run() {
-            Duration wait = uploadWait == null
-                    ? PoolMigration.UPLOAD_WAIT
-                    : ConfigValueParser.span("--upload-wait", uploadWait);
-            LayoutChange change = new LayoutChange(Layout.parse(layout), isDryRun, wait, System.out);
-            try (NettyReactor reactor = NettyReactor.start("change-layout")) {
-                change.run(new DiskDirectory(directory).conf(), RadosEnvironment.on(reactor));
+        public Integer call() throws InterruptedException {
+            if (Collections.frequency(List.of(layout != null, pauses, resumes), true) != 1
+                    || isDryRun && layout == null) {
+                throw new ConfigException("give either a layout, or --pause, or --resume");
             }
+            Path conf = new DiskDirectory(directory).conf();
+            if (layout == null) {
+                LayoutChange.pause(conf, pauses, System.out);
+            } else {
+                LayoutChange.run(conf, pinned(layout), isDryRun, System.out);
+            }
+            return 0;
         }
+    }
+
+    private static @Nullable Layout pinned(@Nullable String layout) {
+        return layout == null || layout.equals(Layout.AUTO) ? null : Layout.parse(layout);
     }
 
     /** The command {@code spirula recover}. */

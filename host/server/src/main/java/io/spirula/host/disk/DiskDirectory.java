@@ -16,6 +16,7 @@ import io.spirula.mgr.plan.KnownDisk;
 import io.spirula.mon.daemon.MonDaemon;
 import io.spirula.mon.store.EncryptedStore;
 import io.spirula.mon.store.KeyValueStore;
+import io.spirula.mon.store.RocksKeyValueStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -140,6 +141,12 @@ public final class DiskDirectory {
         if (Files.exists(path.resolve(ADDRESSES))) {
             Files.delete(path.resolve(ADDRESSES));
         }
+    }
+
+    /** Returns a copy in memory of the store of the disk's monitor, and changes no file. */
+    public KeyValueStore copyMonitor(SealedText secrets) {
+        return EncryptedStore.open(
+                RocksKeyValueStore.copy(monitor().resolve(STORE)), secrets.wrapping(), secrets.random());
     }
 
     /** Looks at the directory, and changes nothing. */

@@ -223,6 +223,14 @@ public final class DiskSet {
                         .thenComparingInt(one -> Collections.frequency(all, one)));
     }
 
+    /** Releases the disks for another process, or for a new start within this one. */
+    public void unlock() throws InterruptedException {
+        onEach(labels().keySet(), disk -> {
+            disk.unlock();
+            return true;
+        });
+    }
+
     /** Runs a task that returns the label which its disk has afterwards. */
     public void update(Collection<DiskDirectory> disks, Task<DiskLabel> task) throws InterruptedException {
         onEach(disks, task).forEach((disk, label) -> contents.put(disk, new DiskContents.Labeled(label)));
