@@ -7,7 +7,7 @@ import socket
 import threading
 
 from .checks import Failure
-from .processes import run
+from .processes import attempt, run
 
 # A round trip takes 100 ms, and each direction passes 20 Mbit/s.
 DELAY, BYTES_PER_SECOND = 0.05, 2_500_000
@@ -44,6 +44,19 @@ class Network:
     def socket(self):
         with self.inside():
             return socket.socket(socket.AF_INET, socket.SOCK_STREAM, socket.IPPROTO_TCP)
+
+
+def plug_in(number):
+    """Returns the network and the address of a further machine. Its cable is the link `port<number>` of a switch."""
+    if attempt("ip", "link", "add", "switch", "up", "type", "bridge").returncode == 0:
+        run("ip", "address", "add", "10.9.0.254/24", "dev", "switch")
+    network = Network(True)
+    there = f"/proc/{os.getpid()}/fd/{network.fd}"
+    run(*f"ip link add port{number} up master switch type veth peer eth netns {there}".split())
+    with network.inside():
+        run("ip", "address", "add", f"10.9.0.{number}/24", "dev", "eth")
+        run("ip", "link", "set", "eth", "up")
+    return {"network": network, "address": f"10.9.0.{number}"}
 
 
 class Relay:

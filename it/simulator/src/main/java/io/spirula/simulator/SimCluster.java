@@ -109,7 +109,8 @@ public final class SimCluster {
         Keyring keyring = plain.keyring();
         var auth = new EntityAuth(
                 Objects.requireNonNull(keyring.key(ADMIN)),
-                new TreeMap<>(Map.of("mon", "allow rw", "mgr", "allow *", "osd", "allow *", "mds", "allow *")));
+                new TreeMap<>(
+                        Map.of("mon", "allow rw, profile rgw", "mgr", "allow *", "osd", "allow *", "mds", "allow *")));
         for (int i = 0; i < TENANTS; i++) {
             keyring = keyring.with(EntityName.client("tenant" + i), auth);
         }
@@ -292,6 +293,9 @@ public final class SimCluster {
             }
             out.append(", ");
         }
+        pgMap().pgStats()
+                .forEach((pg, stats) ->
+                        out.append(isClean(stats) ? "" : pg + " on " + osdMap().pgToUpActing(pg) + ", "));
         pgMap().states().forEach((state, count) -> out.append(count + " " + state + ", "));
         return out + "after " + Duration.ofNanos(simulation.nowNanos());
     }

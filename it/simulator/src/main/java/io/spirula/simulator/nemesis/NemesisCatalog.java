@@ -111,6 +111,18 @@ public final class NemesisCatalog {
     public static final Nemesis ROT_LAST_COPY =
             new Nemesis("rot-last-copy", DAMAGES_OBJECTS, 1, BitRotFault::onLastOsd);
 
+    /** The kinds of faults for runs with machines, whose rules and pools belong to the manager. */
+    public static final List<Nemesis> OF_MACHINES = Stream.concat(
+                    Stream.of(
+                            new Nemesis("reboot-machine", TRANSIENT, 12, MachineFaults::reboot),
+                            new Nemesis("machines-take-turns", TRANSIENT, 8, MachineFaults::takeTurns),
+                            new Nemesis("cut-machine", TRANSIENT, 8, MachineFaults::partition),
+                            new Nemesis("fill-disk", DROPS_REQUESTS, 4, HostFaults::fillDisk)),
+                    ALL.stream()
+                            .filter(fault ->
+                                    fault.kind() == TRANSIENT || fault.name().matches("crash-.*|lose-disk")))
+            .toList();
+
     private NemesisCatalog() {}
 
     private static Nemesis ofStreams(String name, SimNetwork.StreamFault fault) {
@@ -129,7 +141,7 @@ public final class NemesisCatalog {
         }
         List<Nemesis> chosen = new ArrayList<>();
         for (String name : names.split(",", -1)) {
-            chosen.add(Stream.of(ALL, OF_SHARED_HOSTS, OF_ERASURE_CODES, List.of(ONE_WAY, ROT_LAST_COPY))
+            chosen.add(Stream.of(ALL, OF_SHARED_HOSTS, OF_ERASURE_CODES, List.of(ONE_WAY, ROT_LAST_COPY), OF_MACHINES)
                     .flatMap(List::stream)
                     .filter(n -> n.name().equals(name))
                     .findFirst()

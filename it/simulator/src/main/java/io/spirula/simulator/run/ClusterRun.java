@@ -1,8 +1,10 @@
 package io.spirula.simulator.run;
 
+import io.spirula.common.deployment.S3Pools;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdState;
+import io.spirula.common.maps.UpActing;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.pg.PgLogEntry;
 import io.spirula.librados.AsyncIoCtx;
@@ -28,6 +30,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -55,6 +58,9 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
 
     /** The key that counts a run in which a client has waited so long that health had to say why. */
     static final String LONG_WAIT = "long-wait";
+
+    /** The key that counts a run in which gateways have written to the handoff pool. */
+    static final String HANDED_OFF = "handed-off";
 
     private static final Duration BOOT = Duration.ofMinutes(2);
     /**
@@ -88,6 +94,7 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
     private final List<PoolEventClient> events = new ArrayList<>(1);
     private final GatewayWorkload gateways;
     private final List<SimMigration> migration = new ArrayList<>(1);
+    private final List<SimMachines> machines = new ArrayList<>(1);
     private final List<AbandonedOp> orphans = new ArrayList<>();
     private final ArrayDeque<String> notes = new ArrayDeque<>();
     private final TreeMap<String, Integer> faults = new TreeMap<>();
@@ -125,6 +132,9 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
             migration.add(new SimMigration(
                     cluster, new SplittableRandom(seed ^ 0x316), gateways, settings.get(RunOption.MIGRATIONS, 0)));
         }
+        if (plan.machines > 0) {
+            machines.add(new SimMachines(plan.machines, cluster, plan.gateways > 0, gateways, operator));
+        }
         List<FaultContext.CrashableClient> clients = new ArrayList<>(sessions);
         clients.addAll(gateways.sessions);
         context = new FaultContext(cluster, operator, clients, plan.hasSpareCopy(), this::note);
@@ -144,7 +154,7 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
         options.put("osd heartbeat grace", "10");
         options.put("osd heartbeat interval", "3");
         if (plan.hosts > 0) {
-            options.put("osd crush chooseleaf type", "1");
+            options.put("osd crush chooseleaf type", plan.machines > 0 ? "0" : "1");
             options.put("mgr/balancer/active", "false");
         }
         if (plan.logEntries > 0) {
@@ -203,7 +213,7 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
         return "after " + Duration.ofNanos(simulation.nowNanos()) + ", trace "
                 + Long.toHexString(simulation.traceHash()) + "; recent events:\n  " + String.join("\n  ", notes) + "\n"
                 + cluster.state() + "\n" + sessions + "\n" + watchers + "\n" + snapshots + events + gateways
-                + migration;
+                + migration + machines;
     }
 
     private void note(String what) {
@@ -219,7 +229,15 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
         await("the OSDs are up", cluster::isClean, BOOT);
         AsyncIoCtx io = createPool();
         fill(io);
+        for (SimMachines one : machines) {
+            await("the pools for S3 data are created", one.createPools());
+            await(
+                    "the gateways' pools are created",
+                    plan.gateways > 0 ? GatewayWorkload.createPools(operator.join()) : CompletableFuture.allOf());
+            await("the manager has spread the pools", one.handOver());
+        }
         await("the gateways are open", gateways.start(operator.join()));
+        machines.forEach(SimMachines::start);
         migration.forEach(one -> await("the second data pool is created", SimMigration.createPool(operator.join())));
         migration.forEach(SimMigration::start);
         cluster.network().usualDelay(plan.messageDelay);
@@ -249,6 +267,13 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
             healAll();
             await("the S3 data has moved", one::isDone, SETTLE);
         }
+        for (SimMachines one : machines) {
+            healAll();
+            gateways.sessions.forEach(SimGateway::slowDown);
+            CompletableFuture<Void> changed = one.awaitLayout();
+            await("the layout has changed", changed::isDone, SETTLE);
+            await("the layout has changed", changed);
+        }
         clients().forEach(SimClient::stop);
         settle();
         checkWatchers();
@@ -259,6 +284,7 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
             await("no pool is full any more", () -> lastDropNanos == Long.MAX_VALUE, BOOT);
         }
         migration.forEach(one -> await("the old data pool is listed", one.requireEmptySource(operator.join())));
+        machines.forEach(one -> await("the handoff pool is emptied", one.requireEmptyHandoffPool()));
         await("the gateways' data is checked", gateways.check(operator.join()));
         // A replica may still have to commit a version that its primary has reported, and the manager to receive
         // statistics.
@@ -472,6 +498,10 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
             progress.check(Math.max(oldest, context.lastHealedNanos()));
         }
         adoptOrphans();
+        long handoff = cluster.osdMap().poolId(S3Pools.HANDOFF);
+        if (handoff >= 0 && cluster.leader().host().isUp() && cluster.pgMap().objects(handoff) > 0) {
+            faults.put(HANDED_OFF, 1);
+        }
         if (context.hasDamagedReplicas() && cluster.isClean()) {
             context.allIsClean();
         }
@@ -526,16 +556,38 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
 
     /**
      * Tells the linearizability checker about timed-out or crashed operations that can no longer take effect. That is
-     * certain once no request of their client is in flight anywhere in the cluster.
+     * certain once no request of their client is in flight anywhere in the cluster, and their PG has gone active. Until
+     * then, an absent OSD may have the write in its log.
      */
     private void adoptOrphans() {
         orphans.removeIf(orphan -> {
-            boolean decided = !isAnythingInFlight(orphan.client);
+            boolean decided = !isAnythingInFlight(orphan.client)
+                    && takesWrites(
+                            objects.contains(orphan.object) ? List.of(POOL) : List.of(S3Pools.INDEX, S3Pools.META));
             if (decided) {
                 orphan.object.abandon(orphan.operation);
             }
             return decided;
         });
+    }
+
+    private boolean takesWrites(List<String> pools) {
+        OsdMap map = cluster.osdMap();
+        return pools.stream()
+                .mapToLong(map::poolId)
+                .allMatch(pool -> cluster.osds().stream()
+                                .flatMap(osd -> osd.pgs().stream())
+                                .filter(pg -> pg.id().pg().pool() == pool
+                                        && pg.isActive()
+                                        && pg.map()
+                                                .acting()
+                                                .equals(map.pgToUpActing(pg.id().pg())
+                                                        .acting()))
+                                .filter(pg -> pg.map().acting().stream()
+                                        .allMatch(osd -> osd == UpActing.NONE
+                                                || cluster.osds().get(osd).isUp()))
+                                .count()
+                        >= Objects.requireNonNull(map.pool(pool)).pgNum());
     }
 
     private boolean isAnythingInFlight(SimClient.ClientProcess client) {

@@ -37,6 +37,8 @@ enum RunOption {
     /** The number of times that the S3 data moves to another pool; none by default. */
     MIGRATIONS(false),
 
+    /** The number of {@link SimMachines}, from 1 to 3; none by default. */
+    MACHINES(false),
     /** The index of the OSDs' store in {@link #STORES}. */
     STORE(true);
 

@@ -74,6 +74,10 @@ final class RunPlan {
     final int objects;
     final int operations;
     final int gateways;
+
+    /** The number of {@link SimMachines}, or 0. */
+    final int machines;
+
     final RandomWriteGenerator changes;
     final List<FaultInjection> injections = new ArrayList<>();
     /**
@@ -135,7 +139,9 @@ final class RunPlan {
         SplittableRandom random = new SplittableRandom(seed ^ 0x5eed);
         HostLayout places = HostLayout.of(new SplittableRandom(seed ^ 0x4057), settings);
         hosts = places.count;
-        erasure = settings.is(RunOption.ERASURE, new SplittableRandom(seed ^ 0xe2a5).nextInt(3) == 0 && hosts == 0);
+        machines = settings.get(RunOption.MACHINES, 0);
+        boolean isThird = new SplittableRandom(seed ^ 0xe2a5).nextInt(3) == 0;
+        erasure = settings.is(RunOption.ERASURE, machines > 0 ? !isThird : isThird && hosts == 0);
         realStores = settings.is(RunOption.STORE, false);
         int piece = realStores ? 100_000 : 8;
         boolean inPieces = new SplittableRandom(seed ^ 0xc4a2c).nextInt(3) == 0;

@@ -49,6 +49,9 @@ public record RunSettings(
      */
     RunSettings withoutOthers() {
         TreeMap<RunOption, Integer> all = new TreeMap<>(numbers);
+        if (has(RunOption.MACHINES)) {
+            all.putAll(SimMachines.settings(get(RunOption.MACHINES, 0)));
+        }
         if (get(RunOption.GATEWAYS, 0) > 0) {
             Map.of(RunOption.CLIENTS, 1, RunOption.OBJECTS, 2, RunOption.OPERATIONS, 10)
                     .forEach(all::putIfAbsent);
@@ -58,7 +61,10 @@ public record RunSettings(
         if (has(RunOption.MIGRATIONS)) {
             all.putIfAbsent(RunOption.OSDS, SimMigration.SHARDS);
         }
-        return new RunSettings(all, nemeses, only);
+        return new RunSettings(
+                all,
+                has(RunOption.MACHINES) && nemeses.equals(NemesisCatalog.ALL) ? NemesisCatalog.OF_MACHINES : nemeses,
+                only);
     }
 
     /**

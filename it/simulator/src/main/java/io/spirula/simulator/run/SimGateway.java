@@ -6,13 +6,17 @@ import io.spirula.common.env.Futures;
 import io.spirula.common.http.message.Response;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.ByteSource;
+import io.spirula.common.stream.FutureFailures;
 import io.spirula.common.stream.ReactorLink;
 import io.spirula.librados.ClientBootstrap;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.RadosEnvironment;
+import io.spirula.librados.RadosException;
 import io.spirula.rgw.auth.Authenticator;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.daemon.MainReactorCallbacks;
 import io.spirula.rgw.iam.CredentialLookup;
+import io.spirula.rgw.migration.BackgroundMover;
 import io.spirula.rgw.packer.PackMaintenance;
 import io.spirula.rgw.packer.Packer;
 import io.spirula.rgw.repair.JournalScrub;
@@ -40,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -86,6 +91,13 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
     private boolean compacting;
     private @Nullable Packer packer;
     private boolean downloading;
+    private boolean movesInBackground;
+    private int slowness = 1;
+
+    /** The number of the mover's tasks that are running. */
+    private int moving;
+
+    private String lastMoveError = "";
 
     SimGateway(
             int number, SimCluster cluster, RandomGenerator random, GatewayWorkload work, RadosStoreSettings settings) {
@@ -104,6 +116,9 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
                     packer = Packer.start(
                             gateway().storage(), gateway().ids(), gateway().background(), host, work.packs);
                     running = reactors.getFirst();
+                    if (movesInBackground) {
+                        reactors.forEach(one -> ClusterAccess.failFast(((RadosStore) one.gateway.store()).client()));
+                    }
                 });
     }
 
@@ -167,6 +182,55 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
         collect();
         keepDownloads();
         compact();
+        if (movesInBackground) {
+            BackgroundMover mover = newMover(() -> stopped);
+            repeat(mover::switchPools);
+            repeat(mover::moveToLayout);
+            repeat(mover::emptyHandoffPool);
+            repeat(gateway().storage().pools()::refresh);
+        }
+    }
+
+    /** Makes the gateway refuse requests for absent OSDs at once, and run a {@link BackgroundMover}. */
+    void moveInBackground() {
+        movesInBackground = true;
+    }
+
+    /** Makes requests rare, for the minute in which a move only waits for the gateways' leases. */
+    void slowDown() {
+        slowness = 10;
+    }
+
+    BackgroundMover newMover(BooleanSupplier isClosed) {
+        GatewayStorageLayer layer = gateway();
+        return new BackgroundMover(
+                layer.metadata(),
+                layer.storage(),
+                layer.ids(),
+                layer.background(),
+                (RadosStore) layer.store(),
+                () -> host.nanoTime() >> 30,
+                Duration.ofMillis(random.nextInt(2_000)),
+                isClosed);
+    }
+
+    private void repeat(Supplier<CompletableFuture<?>> task) {
+        host.schedule(Duration.ofMillis(random.nextInt(COLLECTION_MILLIS)), () -> {
+            if (!stopped) {
+                moving++;
+                cluster.simulation()
+                        .whenDone(FutureFailures.attempt(() -> task.get().thenAccept(_ -> {})), (_, error) -> {
+                            Throwable cause = error == null ? null : Futures.cause(error);
+                            if (cause != null
+                                    && !(cause instanceof StoreException || cause instanceof RadosException)) {
+                                throw new SimulationFailure(host + " cannot move data: " + error, cause);
+                            }
+                            moving--;
+                            lastMoveError = cause == null ? lastMoveError : "; a move has failed with " + cause;
+                            repeat(task);
+                        });
+            }
+        });
     }
 
     /**
@@ -174,7 +238,7 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
      * respect no lease.
      */
     private void compact() {
-        host.schedule(Duration.ofMillis(random.nextInt(COMPACTION_MILLIS)), () -> {
+        host.schedule(Duration.ofMillis(random.nextInt(slowness * COMPACTION_MILLIS)), () -> {
             if (!stopped) {
                 compacting = true;
                 PackMaintenance packs = new PackMaintenance(
@@ -256,6 +320,7 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
                 && inProgress == 0
                 && !collecting
                 && !compacting
+                && moving == 0
                 && (packer == null || packer.backlogVersions() == 0)
                 && gateway().storage().backlog().orElseThrow().isIdle();
     }
@@ -274,7 +339,7 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
     }
 
     private void think() {
-        host.schedule(Duration.ofMillis(random.nextInt(PAUSE_MILLIS)), () -> {
+        host.schedule(Duration.ofMillis(random.nextInt(slowness * PAUSE_MILLIS)), () -> {
             if (stopped) {
                 return;
             }
@@ -540,12 +605,14 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
             inProgress = 0;
             collecting = false;
             compacting = false;
+            moving = 0;
             downloading = false;
         }
     }
 
     @Override
     public String toString() {
-        return host + (running == null ? " not open" : "") + " with " + inProgress + " requests in progress";
+        return host + (running == null ? " not open" : "") + " with " + inProgress + " requests in progress"
+                + lastMoveError;
     }
 }

@@ -40,4 +40,10 @@ class GatewaySimulationTest {
         RunSettings settings = SETTINGS.with("--osds", "4").with("--migrations", "1");
         assertThat(SimulatorTest.run(2, settings).operations()).isPositive();
     }
+
+    @Test
+    void threeMachinesWriteThroughAnOutageAndChangeTheirLayout() {
+        assertThat(SimulatorTest.run(1, SETTINGS.with("--machines", "3")).faults())
+                .containsKey(ClusterRun.HANDED_OFF);
+    }
 }

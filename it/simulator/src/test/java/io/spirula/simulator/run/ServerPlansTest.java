@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.deployment.JoinKeyNames;
+import io.spirula.common.deployment.LayoutRequest;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.UpActing;
@@ -16,6 +17,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.it.support.Tier;
 import io.spirula.librados.AsyncRados;
 import io.spirula.librados.IoCtx;
+import io.spirula.librados.ObjectCursor;
 import io.spirula.mgr.plan.CatchUp;
 import io.spirula.mgr.plan.ClusterCommand;
 import io.spirula.mgr.plan.ClusterState;
@@ -61,6 +63,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ServerPlansTest {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 
+    private static final Layout CODE = new Layout(2, 2);
+
     private final Simulation simulation = new Simulation(1);
 
     /** A cluster whose OSDs wait to be added. OSD n is on host n modulo the number of hosts. */
@@ -86,7 +90,7 @@ class ServerPlansTest {
             admin = await(cluster.connect(new SimHost(simulation, "server"))).async();
             add(first);
             // The dashboard would listen on a real port.
-            PoolPlan.creation(layout, first.length).stream()
+            PoolPlan.creation(layout, true, first.length).stream()
                     .flatMap(List::stream)
                     .filter(command -> !command.prefix().startsWith("mgr"))
                     .forEach(this::run);
@@ -270,6 +274,23 @@ class ServerPlansTest {
                     .count();
         }
 
+        /** Pins a layout, and returns its pool once the manager has asked the gateways to use it. */
+        PgPool change(Layout layout) {
+            String name = LayoutPlan.of(state(), layout).pool();
+            LayoutPlan.pin(state(), layout).forEach(this::run);
+            awaitThat(() -> LayoutRequest.pending(cluster.osdMap()).isPresent());
+            assertThat(LayoutRequest.pending(cluster.osdMap()).orElseThrow().pool())
+                    .isEqualTo(name);
+            return pool(name);
+        }
+
+        /** Answers the manager's request as gateways do. */
+        void answerAsGateways() {
+            LayoutRequest request = LayoutRequest.pending(cluster.osdMap()).orElseThrow();
+            await(GatewayPools.publishDefaultDataPool(admin, request.pool()));
+            await(GatewayPools.publishDone(admin, request));
+        }
+
         Optional<String> lack(CatchUp server) {
             return await(server.check(admin, state()));
         }
@@ -293,16 +314,17 @@ class ServerPlansTest {
     @Test
     void oneHostGrowsToFourAndIsLost() {
         int[] first = {0, 4, 8, 12};
-        Site site = new Site(1, 13, 4, Layout.forDisks(4), first);
+        Site site = new Site(1, 13, 4, CODE, first);
         List<FaultTolerance> hosts = new ArrayList<>();
         for (int[] further : new int[][] {{1, 2}, {5, 6}, {3}}) {
             site.add(further);
             site.settle();
             ClusterState state = site.withPlannedMonitors(first);
-            assertThat(FaultTolerance.ofDisks(state)).isEqualTo(new FaultTolerance(1, 2));
+            assertThat(FaultTolerance.ofDisks(state).keeping()).isEqualTo(2);
             hosts.add(FaultTolerance.ofHosts(state));
         }
-        assertThat(hosts).containsExactly(new FaultTolerance(0, 0), new FaultTolerance(0, 1), new FaultTolerance(1, 1));
+        assertThat(hosts)
+                .containsExactly(new FaultTolerance(0, 0, 0), new FaultTolerance(1, 1, 1), new FaultTolerance(1, 1, 1));
         assertThat(PoolPlan.unplaceable(site.state())).isEmpty();
         IntStream.of(first).mapToObj(site.cluster.osds()::get).forEach(SimOsd::crash);
         site.readAll();
@@ -313,7 +335,7 @@ class ServerPlansTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theUsableSpaceDoesNotGrowWhenADirectoryFails(boolean hasLargeDevice) {
-        Site site = new Site(1, 4, 1, Layout.forDisks(4), 0, 1, 2, 3);
+        Site site = new Site(1, 4, 1, CODE, 0, 1, 2, 3);
         for (KnownDisk disk : site.state().disks()) {
             boolean isLarge = hasLargeDevice && disk.osd() == 3;
             site.run(new KnownDisk(disk.osd(), disk.uuid(), disk.host(), isLarge ? "sdb" : "sda", disk.path())
@@ -335,7 +357,7 @@ class ServerPlansTest {
 
     @Test
     void aPoolThatIsCreatedWhileTheOthersGetACopyGetsItToo() {
-        Site site = new Site(1, 2, 1, Layout.forDisks(1), 0);
+        Site site = new Site(1, 2, 1, Layout.THREE_COPIES, 0);
         site.add(1);
         assertThat(simulation.runUntil(
                         () -> site.cluster.osdMap().pools().values().stream().anyMatch(pool -> pool.size() == 2),
@@ -348,14 +370,14 @@ class ServerPlansTest {
 
     @Test
     void podsOnOneNodeShareAHostIfThereAreEnoughNodes() {
-        Site site = new Site(1, 5, 5, Layout.forDisks(3), 0, 1, 2, 3, 4);
+        Site site = new Site(1, 5, 5, Layout.THREE_COPIES, 0, 1, 2, 3, 4);
         assertThat(site.schedule("abcde")).isZero();
         assertThat(site.schedule("fbcde")).as("a pod alone on another node").isZero();
         assertThat(site.schedule("aaabb")).as("too few nodes").isZero();
         assertThat(site.schedule("aabbc")).isEqualTo(2);
         assertThat(site.schedule("aabbb")).as("too few nodes again").isEqualTo(2);
         assertThat(site.schedule("aaabc")).isEqualTo(2);
-        assertThat(FaultTolerance.ofHosts(site.withPlannedMonitors(0))).isEqualTo(new FaultTolerance(1, 1));
+        assertThat(FaultTolerance.ofHosts(site.withPlannedMonitors(0))).isEqualTo(new FaultTolerance(1, 1, 1));
 
         site.cluster.osds().subList(0, 3).forEach(SimOsd::crash);
         site.readAll();
@@ -365,7 +387,7 @@ class ServerPlansTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aDiskInWhosePlaceIsANewOneGoesOnlyWhenItsDataIsRebuilt(boolean returns) {
-        Site site = new Site(1, 4, 3, Layout.forDisks(3), 0, 1, 2);
+        Site site = new Site(1, 4, 3, Layout.THREE_COPIES, 0, 1, 2);
         List<SimOsd> osds = site.cluster.osds();
         KnownDisk old = site.state().disks().getFirst();
         osds.getFirst().crash();
@@ -435,7 +457,7 @@ class ServerPlansTest {
 
     @Test
     void smallDisksAndHostsGetTheirShardsOnceTheDataFits() {
-        Site site = new Site(1, 13, 4, Layout.forDisks(4), 0, 4, 8, 12);
+        Site site = new Site(1, 13, 4, CODE, 0, 4, 8, 12);
         IntStream.of(0, 4, 8, 12).forEach(osd -> site.setTebibytes(osd, osd == 0 ? 0.2 : 10.5));
         site.settle();
         site.requireCompleteMappings();
@@ -452,20 +474,20 @@ class ServerPlansTest {
         IntStream.of(0, 1, 2, 3, 4, 8, 12).forEach(osd -> site.run(ClusterCommand.reweight(osd, osd < 4 ? 1 : 21)));
         site.run(ClusterCommand.putRecord("layout", layout));
         site.settle();
-        assertThat(FaultTolerance.ofHosts(site.withPlannedMonitors(0))).isEqualTo(new FaultTolerance(0, 0));
+        assertThat(FaultTolerance.ofHosts(site.withPlannedMonitors(0))).isEqualTo(new FaultTolerance(0, 0, 0));
 
         large.forEach(name -> await(data.async().remove(name)));
         simulation.runFor(Duration.ofSeconds(15));
         site.settle();
         assertThat(site.state().rawBytes()).isPositive();
         site.requireCompleteMappings();
-        assertThat(FaultTolerance.ofHosts(site.withPlannedMonitors(0))).isEqualTo(new FaultTolerance(1, 1));
+        assertThat(FaultTolerance.ofHosts(site.withPlannedMonitors(0))).isEqualTo(new FaultTolerance(1, 1, 1));
         site.readAll();
     }
 
     @Test
     void aDiskWhoseMonitorNeverJoinsLetsTheOthersGoFirst() {
-        Site site = new Site(1, 2, 1, Layout.forDisks(2), 0, 1);
+        Site site = new Site(1, 2, 1, Layout.THREE_COPIES, 0, 1);
         site.readAll();
         List<String> monitors =
                 site.state().disks().stream().map(KnownDisk::monitor).toList();
@@ -477,14 +499,14 @@ class ServerPlansTest {
 
     @Test
     void oneDiskGrowsToThreeCopies() {
-        Site site = new Site(1, 3, 1, Layout.forDisks(1), 0);
+        Site site = new Site(1, 3, 1, Layout.THREE_COPIES, 0);
         site.add(1);
         site.settle();
         assertThat(site.pool(GatewayPools.DATA).minSize()).isEqualTo(2);
-        assertThat(FaultTolerance.ofDisks(site.withPlannedMonitors(0))).isEqualTo(new FaultTolerance(0, 1));
+        assertThat(FaultTolerance.ofDisks(site.withPlannedMonitors(0))).isEqualTo(new FaultTolerance(0, 1, 1));
         site.add(2);
         site.settle();
-        assertThat(FaultTolerance.ofDisks(site.withPlannedMonitors(0))).isEqualTo(new FaultTolerance(1, 1));
+        assertThat(FaultTolerance.ofDisks(site.withPlannedMonitors(0))).isEqualTo(new FaultTolerance(1, 1, 1));
         site.cluster.osds().getFirst().crash();
         site.readAll();
     }
@@ -493,7 +515,7 @@ class ServerPlansTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aRemovedDiskTakesNoCopyWithIt(boolean isDead) {
-        Site site = new Site(1, 4, 1, Layout.forDisks(3), 0, 1, 2, 3);
+        Site site = new Site(1, 4, 1, Layout.THREE_COPIES, 0, 1, 2, 3);
         List<SimOsd> osds = site.cluster.osds();
         KnownDisk disk = site.state().disks().getLast();
         if (isDead) {
@@ -529,7 +551,7 @@ class ServerPlansTest {
 
     @Test
     void aHostInMaintenanceIsNamedAndMarkedOutOnlyAfterwards() {
-        Site site = new Site(1, 4, 4, Layout.forDisks(3), 0, 1, 2, 3);
+        Site site = new Site(1, 4, 4, Layout.THREE_COPIES, 0, 1, 2, 3);
         site.readAll();
         String host = site.cluster.osds().getLast().crushHost();
         site.run(ClusterCommand.of("config set", "who", "mon", "name", "mon_osd_down_out_interval", "value", "30"));
@@ -553,7 +575,7 @@ class ServerPlansTest {
 
     @Test
     void halfOfTheDisksKnowEveryDecisionAndEveryWrite() {
-        Site site = new Site(4, 4, 1, Layout.forDisks(4), 0, 1, 2, 3);
+        Site site = new Site(4, 4, 1, CODE, 0, 1, 2, 3);
         List<SimMonitor> monitors = site.cluster.monitors();
         monitors.getFirst().crash(); // It would lead after the recovery, with an outdated store.
         site.run(ClusterCommand.putRecord("late", true));
@@ -588,7 +610,7 @@ class ServerPlansTest {
 
     @Test
     void aRecoveryFromAnOutdatedDiskGivesNothingUp() {
-        Site site = new Site(1, 4, 1, Layout.forDisks(4), 0, 1, 2, 3);
+        Site site = new Site(1, 4, 1, CODE, 0, 1, 2, 3);
         site.cluster.osds().getFirst().crash();
         site.loads.forEach(load -> load.fill(100));
         site.cluster.osds().subList(2, 4).forEach(SimOsd::crash);
@@ -654,67 +676,62 @@ class ServerPlansTest {
 
     @Test
     void aLayoutMustFitTheDisksAndHostsAndGivesTheIndexItsCopies() {
-        Site site = new Site(1, 9, 4, Layout.forDisks(3), 0, 1, 2);
+        Site site = new Site(1, 9, 4, Layout.THREE_COPIES, 0, 1, 2);
         site.readAll();
         Layout wide = Layout.parse("4+3");
-        assertThatThrownBy(() -> LayoutPlan.of(site.state(), wide)).hasMessageContaining("needs 7 disks");
+        assertThatThrownBy(() -> LayoutPlan.of(site.state(), wide))
+                .hasMessageContainingAll("needs 7 disks", "these fit: copies=3");
         assertThatThrownBy(() -> LayoutPlan.of(site.state(), Layout.parse("copies=2")))
                 .hasMessageContaining("fewer");
         site.add(4, 5, 6, 8);
-        assertThatThrownBy(() -> LayoutPlan.of(site.state(), wide)).hasMessageContaining("4 with two disks each");
+        assertThatThrownBy(() -> LayoutPlan.of(site.state(), wide)).hasMessageContaining("3 with 3 disks each");
         site.add(3, 7);
-        for (int step = 0; step < 3; step++) {
-            LayoutPlan.of(site.state(), wide).creation().forEach(site::run);
-        }
-        LayoutPlan plan = LayoutPlan.of(site.state(), wide);
-        plan.beginning().forEach(site::run);
-        assertThat(LayoutPlan.unfinished(site.state())).isPresent();
-        plan.completion().forEach(site::run);
+        PgPool pool = site.change(wide);
+        site.answerAsGateways();
+        simulation.runFor(Duration.ofSeconds(30));
+        assertThat(LayoutPlan.next(site.state())).as("the old pool has objects").contains(wide);
+        IoCtx old = await(site.admin.ioCtx(GatewayPools.DATA));
+        await(GatewayWorkload.names(old.async(), ObjectCursor.START, new ArrayList<>()))
+                .forEach(name -> await(old.async().remove(Bytes.of(name))));
+        site.awaitThat(() -> LayoutPlan.next(site.state()).isEmpty());
         site.settle();
-
         site.requireCompleteMappings();
-        assertThat(Layout.of(site.cluster.osdMap(), site.pool(plan.pool()))).isEqualTo(wide);
+        assertThat(site.cluster.osdMap().poolId(GatewayPools.DATA)).isNegative();
+        assertThat(Layout.of(site.cluster.osdMap(), pool)).isEqualTo(wide);
         assertThat(site.pool(GatewayPools.INDEX).size()).isEqualTo(4);
         assertThat(site.pool(PoolPlan.RBD).size()).isEqualTo(3);
-        assertThat(LayoutPlan.unfinished(site.state())).isEmpty();
-        assertThat(LayoutPlan.hasHad(site.state(), Layout.forDisks(3))).isTrue();
+        assertThat(LayoutPlan.hasHad(site.state(), Layout.THREE_COPIES)).isTrue();
+
+        site.change(CODE);
+        site.answerAsGateways();
+        site.awaitThat(() -> LayoutPlan.next(site.state()).isEmpty());
+        site.settle();
+        assertThat(site.pool(GatewayPools.INDEX).size())
+                .as("a fourth host can leave")
+                .isEqualTo(3);
     }
 
     @Test
     void theProfilesOfAnEarlierReleaseDoNotPreventALayout() {
-        Site site = new Site(1, 4, 1, Layout.forDisks(3), 0, 1, 2, 3);
+        Site site = new Site(1, 4, 1, Layout.THREE_COPIES, 0, 1, 2, 3);
         site.readAll();
         List<String> earlier = List.of("k=2", "m=2", "crush-failure-domain=osd");
         site.run(ClusterCommand.of("osd erasure-code-profile set", "name", "server-2-2", "profile", earlier));
-        Layout code = Layout.parse("2+2");
-
-        for (int step = 0; step < 3; step++) {
-            LayoutPlan.of(site.state(), code).creation().forEach(site::run);
-        }
-
-        PgPool pool = site.pool(LayoutPlan.of(site.state(), code).pool());
+        PgPool pool = site.change(CODE);
         assertThat(site.cluster.osdMap().erasureCodeProfiles().get(pool.erasureCodeProfile()))
                 .containsEntry("plugin", "isa");
     }
 
     @Test
     void thePoolOfANewLayoutKeepsTheCompressionAndTheQuota() {
-        Site site = new Site(1, 4, 1, Layout.forDisks(3), 0, 1, 2, 3);
+        Site site = new Site(1, 4, 1, Layout.THREE_COPIES, 0, 1, 2, 3);
         site.readAll();
         String old = GatewayPools.DATA;
         site.run(ClusterCommand.of("osd pool set", "pool", old, "var", "compression_mode", "val", "force"));
         site.run(ClusterCommand.of("osd pool set", "pool", old, "var", "compression_required_ratio", "val", "0.5"));
         site.run(ClusterCommand.of("osd pool set-quota", "pool", old, "field", "max_bytes", "val", "1G"));
-        Layout code = Layout.parse("2+2");
-        for (int step = 0; step < 3; step++) {
-            LayoutPlan.of(site.state(), code).creation().forEach(site::run);
-        }
-
-        LayoutPlan plan = LayoutPlan.of(site.state(), code);
-        plan.beginning().forEach(site::run);
-
-        PgPool pool = site.pool(plan.pool());
-        assertThat(plan.pool()).isNotEqualTo(old);
+        PgPool pool = site.change(CODE);
+        assertThat(pool.isErasure()).isTrue();
         assertThat(pool.options().value("compression_mode")).isEqualTo("force");
         assertThat(pool.options().value("compression_required_ratio")).isEqualTo(0.5);
         assertThat(pool.quotaMaxBytes()).isEqualTo(1L << 30);

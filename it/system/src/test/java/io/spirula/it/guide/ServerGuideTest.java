@@ -1,6 +1,7 @@
 package io.spirula.it.guide;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.contentOf;
 
 import io.spirula.common.encoding.Bytes;
@@ -80,7 +81,16 @@ class ServerGuideTest {
 
         killTheServers();
         run("rm -r /mnt/disk[23]/*").ok();
-        assertThat(run(command).err()).hasLineCount(1).contains("spirula recover");
+        String checksums = "find /mnt/disk[14]/{osd,mon} -type f -exec cksum {} + | sort";
+        String before = run(checksums).ok().out();
+        assertThat(start(command)).contains("read-only", "osd.1 is missing", "spirula recover");
+        assertThat(s3.get("bucket", "key")).isEqualTo(DATA);
+        assertThatThrownBy(() -> s3.put("bucket", "key", Bytes.EMPTY)).hasMessageContaining("503");
+        killTheServers();
+        assertThat(run(checksums).ok().out()).isEqualTo(before);
+        run("mv /mnt/disk4 /mnt/away").ok();
+        assertThat(run(command).err()).hasLineCount(1).contains("only 1 of the 4 disks", "spirula recover");
+        run("mv /mnt/away /mnt/disk4").ok();
         run(block("After losing several disks", 0)).ok();
         assertThat(start(command)).contains("osd.1 is missing");
         assertThat(s3.get("bucket", "key")).isEqualTo(DATA);
@@ -214,6 +224,7 @@ class ServerGuideTest {
                 PATIENCE,
                 () -> contentOf(log.toFile()),
                 out -> out.contains("S3 endpoint") && out.contains("survives")
+                        || out.contains("read-only  ")
                         || !servers.getLast().isAlive());
     }
 }

@@ -118,9 +118,15 @@ class ChartLookupTest {
     @Test
     void anotherLayoutNeedsTheProcedureOfTheGuide() {
         install(4, "");
-        assertThat(chart.refusal("replicas=4 layout=2+2")).contains("is copies=3", "Changing the layout");
+        assertThat(chart.refusal("replicas=4 layout=2+2")).contains("is auto", "Changing the layout");
         object("ConfigMap/spirula").withObject("data").put("layout", "2+2");
         chart.template("replicas=4 layout=2+2").ok();
+        assertThat(chart.render("replicas=4")
+                        .get("ConfigMap/spirula")
+                        .at("/data/layout")
+                        .asText())
+                .as("the default keeps a pinned layout")
+                .isEqualTo("2+2");
     }
 
     @Test

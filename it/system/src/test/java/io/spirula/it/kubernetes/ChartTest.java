@@ -168,9 +168,9 @@ class ChartTest {
         resources.limits.memory=null                       | memory
         antiAffinity=yes                                   | antiAffinity
         config.globl.a=b                                   | globl
-        layout=4+2 replicas=5 disks.count=2                | needs at least 6 replicas
-        layout=2+2 disks.count=3                           | needs at least 4 replicas
-        layout=2+2 replicas=3 disks.count=4                | needs at least 4 replicas
+        layout=4+2 replicas=2 disks.count=4                | needs at least 3 replicas
+        layout=2+2 disks.count=3                           | a disks.count of 4
+        layout=2+2 replicas=3                              | needs at least 4 replicas
         ingress.s3.tlsSecret=a                             | need ingress.s3.host
         ingress.className=a                                | needs ingress.s3.host
         ingress.s3.host=a ingress.console.host=a           | must differ
@@ -200,7 +200,8 @@ class ChartTest {
     }
 
     @Test
-    void aSinglePodMayHaveAnErasureCodeOnItsOwnDisks() {
+    void aPodMayHaveSeveralShardsOnItsOwnDisks() {
+        chart.template("layout=4+2 replicas=3 disks.count=2").ok();
         chart.template("layout=2+2 disks.count=4").ok();
     }
 

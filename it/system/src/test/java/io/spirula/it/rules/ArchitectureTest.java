@@ -255,7 +255,7 @@ class ArchitectureTest {
     @Test
     void onlyTheWiringOfAGatewayKnowsItsWholeStorageLayer() { // It passes each part what it needs.
         String ofDaemon = "GatewayStorageLayer|OpenZone|RgwMain|GatewayProvisioning|GatewayServer|S3Service|Routes";
-        String ofTools = "RadosgwAdmin|AdminInvocation|S3Import|LayoutChange";
+        String ofTools = "RadosgwAdmin|AdminInvocation|S3Import";
         check(noClasses()
                 .that()
                 .resideOutsideOfPackages("io.spirula.simulator..", "io.spirula.testing..", "io.spirula.it..")

@@ -1,0 +1,1 @@
+"""The parts of it/longrun/three-machines."""

@@ -1,0 +1,137 @@
+"""Clients that check each answer, and note how long it has taken."""
+import dataclasses
+import itertools
+import random
+import threading
+import time
+from collections.abc import Callable
+
+from harness.checks import Failure, expect
+from harness.server import Server
+
+# Inline, packed, one piece, and several pieces.
+SIZES = [100, 100, 12_000, 12_000, 70_000, 70_000, 300_000, 300_000, 1_000_000, 9_000_000]
+KEYS, PAUSE = 40, 0.1
+
+
+def content(version: int) -> bytes:
+    source = random.Random(version)
+    return source.randbytes(source.choice(SIZES))
+
+
+@dataclasses.dataclass
+class Tally:
+    reads: int = 0
+    failed_reads: int = 0
+    writes: int = 0
+    failed_writes: int = 0
+    longest: float = 0
+
+    def __str__(self) -> str:
+        reads, writes = self.reads - self.failed_reads, self.writes - self.failed_writes
+        return f"{reads} of {self.reads} reads, {writes} of {self.writes} writes, the longest in {self.longest:.1f} s"
+
+    def require_no_failure(self, what: str) -> None:
+        expect(self.reads > 0 and self.failed_reads + self.failed_writes == 0, f"{what}: {self}")
+
+
+class S3Load:
+    """Threads that overwrite and read their own keys. No request is repeated."""
+
+    def __init__(self, choose: Callable[[], Server], threads: int = 3) -> None:
+        self.choose, self.tally, self.error, self.is_stopped = choose, Tally(), "", False
+        self.versions = itertools.count()
+        # The versions that each key may have. A write without an answer may still happen.
+        self.allowed: list[dict[str, set[int | None]]] = [{} for _ in range(threads)]
+        self.turns = [threading.Lock() for _ in range(threads)]
+        expect(choose().request("PUT", "/bucket")[0] == 200, "cannot create a bucket")
+        for number in range(threads):
+            threading.Thread(target=self.run, args=[number], daemon=True).start()
+
+    def run(self, number: int) -> None:
+        keys = self.allowed[number]
+        while not self.is_stopped:
+            with self.turns[number]:
+                settled = [key for key, versions in keys.items() if len(versions) == 1]
+                if settled and random.random() < 0.6:
+                    key = random.choice(settled)
+                    self.read(key, keys[key])
+                else:
+                    version = next(self.versions)
+                    self.write(random.choice(settled) if len(settled) > KEYS else f"key-{version}", version, keys)
+            time.sleep(PAUSE)
+
+    def request(self, method: str, key: str, body: bytes | None = None) -> tuple[int, bytes]:
+        start = time.monotonic()
+        answer: tuple[int, bytes] = self.choose().request(method, f"/bucket/{key}", body)
+        self.tally.longest = max(self.tally.longest, time.monotonic() - start)
+        return answer
+
+    def write(self, key: str, version: int, keys: dict[str, set[int | None]]) -> None:
+        keys.setdefault(key, {None}).add(version)
+        if self.request("PUT", key, content(version))[0] == 200:
+            keys[key] = {version}
+        else:
+            self.tally.failed_writes += 1
+        self.tally.writes += 1
+
+    def read(self, key: str, versions: set[int | None]) -> bool:
+        status, body = self.request("GET", key)
+        self.tally.reads += 1
+        if status not in (200, 404):
+            self.tally.failed_reads += 1
+        elif (body if status == 200 else None) not in [None if one is None else content(one) for one in versions]:
+            self.error = f"{key} is lost or outdated"
+        return status in (200, 404)
+
+    def take(self) -> Tally:
+        """Waits for the requests in flight, and returns the tally since the last call."""
+        for turn in self.turns:
+            with turn:
+                pass
+        tally, self.tally = self.tally, Tally()
+        if self.error:
+            raise Failure(self.error)
+        return tally
+
+    def check_all(self) -> None:
+        for turn, keys in zip(self.turns, self.allowed, strict=True):
+            with turn:
+                for key, versions in keys.items():
+                    expect(self.read(key, versions), f"{key} cannot be read")
+        expect(not self.error, self.error)
+
+    def stop(self) -> None:
+        self.is_stopped = True
+
+
+class ImageLoad:
+    """A thread of Ceph's librbd that writes blocks of a disk image, and reads them again."""
+
+    def __init__(self, conf: str) -> None:
+        import rados  # The program's help needs neither.
+        import rbd
+
+        self.client = rados.Rados(conffile=conf)
+        self.client.connect()
+        pool = self.client.open_ioctx("rbd")
+        rbd.RBD().create(pool, "image", 256 << 20)
+        self.image = rbd.Image(pool, "image")
+        self.blocks: dict[int, bytes] = {}
+        self.rounds, self.is_stopped = 0, False
+        self.thread = threading.Thread(target=self.run, daemon=True)
+        self.thread.start()
+
+    def run(self) -> None:
+        while not self.is_stopped:
+            offset = random.randrange(256) << 20
+            expect(self.image.read(offset, 4096) == self.blocks.get(offset, bytes(4096)), "a block has changed")
+            self.blocks[offset] = random.randbytes(4096)
+            self.image.write(self.blocks[offset], offset)
+            self.image.flush()
+            self.image.invalidate_cache()
+            self.rounds += 1
+            time.sleep(PAUSE)
+
+    def stop(self) -> None:
+        self.is_stopped = True
