@@ -1,5 +1,6 @@
 """Clients that check each answer, and note how long it has taken."""
 import dataclasses
+import importlib
 import itertools
 import random
 import threading
@@ -109,9 +110,8 @@ class ImageLoad:
     """A thread of Ceph's librbd that writes blocks of a disk image, and reads them again."""
 
     def __init__(self, conf: str) -> None:
-        import rados  # The program's help needs neither.
-        import rbd
-
+        # The program's help needs neither, and the type checker would take the directory rbd for the module.
+        rados, rbd = importlib.import_module("rados"), importlib.import_module("rbd")
         self.client = rados.Rados(conffile=conf)
         self.client.connect()
         pool = self.client.open_ioctx("rbd")

@@ -15,7 +15,7 @@ from harness.server import ROOT, LoopDisk, Server
 SPIRULA = f"{BIN}/spirula"
 
 
-class MinioServer(Server):  # type: ignore[misc]
+class MinioServer(Server):
     """One node of a MinIO. Its `options` are the whole command."""
 
     def launch(self) -> None:
@@ -107,7 +107,7 @@ class Site:
     def last(self, label: str) -> str:
         """Returns the last line of a server's report with a label."""
         lines = self.servers[self.serving[0]].output().splitlines()
-        return ["", *(line for line in lines if line.startswith(label))][-1]
+        return str(["", *(line for line in lines if line.startswith(label))][-1])
 
     def data_pools(self) -> dict[str, int]:
         """Returns the numbers of objects in the pools for S3 data."""

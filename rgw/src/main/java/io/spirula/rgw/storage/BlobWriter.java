@@ -3,6 +3,7 @@ package io.spirula.rgw.storage;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.spirula.common.deployment.S3Pools;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.env.Futures;
@@ -18,6 +19,7 @@ import io.spirula.rgw.crypt.StreamEncryptor;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.pack.PackSlot;
 import io.spirula.rgw.store.BlobStore;
+import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.BufferRetention;
 import io.spirula.rgw.stream.WorkerPool;
@@ -324,8 +326,18 @@ final class BlobWriter {
                 hasRecord = false;
                 refusal = null;
                 return AsyncLoop.each(() -> LongStream.range(0, pieces).iterator(), (Long index) -> copy(old, index))
-                        .thenRun(() -> hasFailedWrite = false);
+                        .thenRun(() -> hasFailedWrite = false)
+                        .thenCompose(x -> removeIfClosed(old));
             });
+        }
+
+        /** Spares the deletion of a closed pool the wait for garbage collection. */
+        private CompletableFuture<Void> removeIfClosed(BlobRef old) {
+            return store.placement().isClosed(StorageClassPlacement.poolOfPlace(old.place(), S3Pools.DATA))
+                    ? store.blobs(old.place())
+                            .remove(old.id(), 0, pieces + 1)
+                            .exceptionallyCompose(FutureFailures.ignoring(StoreException.class))
+                    : CompletableFuture.allOf();
         }
 
         private CompletableFuture<Void> copy(BlobRef old, long index) {

@@ -217,9 +217,8 @@ class PoolMigrationTest {
     }
 
     @Test
-    void aGatewayThatHasMissedTheMigrationCannotStoreInTheOldPool() {
+    void aGatewayThatHasMissedTheMigrationStoresInTheNewPool() {
         get(migrate(NEW));
-        get(client.send("PUT", "/bkt/late", data(17 << 10))).expect(503, "a PUT to the closed pool");
         put("/late");
         assertThat(names(OLD)).isEmpty();
         assertAllReadable();

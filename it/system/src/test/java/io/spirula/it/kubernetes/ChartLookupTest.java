@@ -121,12 +121,9 @@ class ChartLookupTest {
         assertThat(chart.refusal("replicas=4 layout=2+2")).contains("is auto", "Changing the layout");
         object("ConfigMap/spirula").withObject("data").put("layout", "2+2");
         chart.template("replicas=4 layout=2+2").ok();
-        assertThat(chart.render("replicas=4")
-                        .get("ConfigMap/spirula")
-                        .at("/data/layout")
-                        .asText())
+        assertThat(chart.template("replicas=4").ok().out())
                 .as("the default keeps a pinned layout")
-                .isEqualTo("2+2");
+                .contains("layout: \"2+2\"");
     }
 
     @Test
