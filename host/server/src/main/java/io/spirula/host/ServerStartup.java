@@ -293,7 +293,10 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
                 throw new ConfigException("this cluster puts several shards on each machine, so a further one needs "
                         + needed + " disks");
             }
-            host = peers != null ? peers.self() : disks.isHome() ? hostName() : freeName(state);
+            // A home may take the place of an earlier one, or of separate daemons, but not of a server on directories.
+            boolean keepsName = disks.isHome()
+                    && state.disks().stream().noneMatch(disk -> disk.host().equals(hostName()) && !disk.isAttached());
+            host = peers != null ? peers.self() : keepsName ? hostName() : freeName(state);
             requireFormerDisksMounted(state, host);
             if (state.host(host).state() == HostRecord.State.GONE) {
                 admin.run(ClusterCommand.removeRecord(HostRecord.RECORDS + host));
