@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Tells whether the cluster behind a gateway can serve. Only a question about a stop leaves this process. */
-final class ClusterProbe {
+/** Tells whether the cluster behind a gateway can serve. */
+public final class ClusterProbe {
     /** The time for which the manager's answer is used again, because anybody may ask. */
     private static final Duration ANSWER_LIFE = Duration.ofMillis(500);
 
@@ -26,7 +26,7 @@ final class ClusterProbe {
     private long askedNanos;
 
     /** Creates the probe for one reactor. */
-    ClusterProbe(RadosStore store, StoragePools pools, String host) {
+    public ClusterProbe(RadosStore store, StoragePools pools, String host) {
         this.store = store;
         this.pools = pools;
         this.host = host;
@@ -34,7 +34,26 @@ final class ClusterProbe {
     }
 
     /** Returns whether each object can be read. */
-    boolean isReadable() {
+    public CompletableFuture<Boolean> isReadable() {
+        return confirm(hasReadablePools());
+    }
+
+    /** Returns whether each object of the class STANDARD can be written. */
+    public CompletableFuture<Boolean> isWritable() {
+        return confirm(hasWritablePools());
+    }
+
+    /**
+     * Confirms the verdict of the OSD map with a recent read of the gateway's settings. The map does not show that OSDs
+     * serve nothing because they may have missed writes.
+     */
+    private CompletableFuture<Boolean> confirm(boolean hasOsds) {
+        return hasOsds
+                ? pools.recent().handle((placement, error) -> error == null)
+                : CompletableFuture.completedFuture(false);
+    }
+
+    private boolean hasReadablePools() {
         return ClusterAccess.hasQuorum(store.client())
                 && Stream.concat(Stream.of(S3Pools.META, S3Pools.INDEX, S3Pools.HANDOFF), dataPools())
                         .filter(pool -> store.osdMap().poolId(pool) >= 0)
@@ -52,8 +71,7 @@ final class ClusterProbe {
                 .flatMap(some -> some);
     }
 
-    /** Returns whether each object of the class STANDARD can be written. */
-    boolean isWritable() {
+    private boolean hasWritablePools() {
         return ClusterAccess.hasQuorum(store.client())
                 && !store.isReadOnly()
                 && Stream.of(S3Pools.META, S3Pools.INDEX, GatewayPools.ofPlace(pools.placeForWrites("STANDARD")))
@@ -66,7 +84,7 @@ final class ClusterProbe {
         if (answer.isDone() && now - askedNanos >= ANSWER_LIFE.toNanos()) {
             askedNanos = now;
             Json command = Json.object().put("prefix", "orch host ok-to-stop").put("hostname", host);
-            answer = !isWritable()
+            answer = !hasWritablePools()
                     ? CompletableFuture.completedFuture(false)
                     : store.client()
                             .mgrCommand(Json.render(command, "json").utf8(), Bytes.EMPTY)

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -69,21 +70,26 @@ record HealthEndpoint(
     CompletableFuture<Response> answer(Request probe) {
         return switch (probe.path()) {
             case LIVE -> CompletableFuture.completedFuture(Response.of(200)); // A restart cures no full disk.
-            case READABLE -> aboutCluster(probe, cluster == null || cluster.isReadable(), this::answerByFile);
-            case WRITABLE ->
-                aboutCluster(probe, cluster == null || cluster.isWritable(), () -> ifWritable(this::answerByFile));
+            case READABLE -> aboutCluster(probe, ClusterProbe::isReadable, this::answerByFile);
+            case WRITABLE -> aboutCluster(probe, ClusterProbe::isWritable, () -> ifWritable(this::answerByFile));
             default -> ifWritable(this::answerByFile);
         };
     }
 
     /** Answers whether the cluster serves, or with {@code maintenance=true} whether it would without this machine. */
     private CompletableFuture<Response> aboutCluster(
-            Request probe, boolean serves, Supplier<CompletableFuture<Response>> healthy) {
+            Request probe,
+            Function<ClusterProbe, CompletableFuture<Boolean>> serves,
+            Supplier<CompletableFuture<Response>> healthy) {
         if (probe.rawQuery().equals("maintenance=true")) {
             return (cluster == null ? CompletableFuture.completedFuture(false) : cluster.mayStop())
                     .thenApply(mayStop -> Response.of(mayStop ? 200 : 412));
         }
-        return serves ? healthy.get() : CompletableFuture.completedFuture(Response.of(503));
+        return cluster == null
+                ? healthy.get()
+                : serves.apply(cluster)
+                        .thenCompose(
+                                does -> does ? healthy.get() : CompletableFuture.completedFuture(Response.of(503)));
     }
 
     /** Returns the answer of {@code healthy}, or status 503 if the store cannot write. Only the log has the reason. */

@@ -49,6 +49,11 @@ record BucketPacks(ObjectStorage storage, IdGenerator ids, String bucketId, Pack
         return storage.pools().placeForWrites(version.storageClass());
     }
 
+    /** Returns whether the handoff pool takes the writes of another placement target. */
+    boolean isHandedOff(String place) {
+        return !storage.store().writablePlace(place).equals(place);
+    }
+
     /** Throws {@link StoreException.Full} if a placement target is known to be full. */
     void requireSpace(String place) {
         storage.store().requireSpace(Bucket.tableOf(bucketId), place);

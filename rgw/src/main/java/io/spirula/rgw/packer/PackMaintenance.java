@@ -93,10 +93,7 @@ public record PackMaintenance(BucketRegistry buckets, ObjectStorage storage, IdG
                         : CompletableFuture.allOf())
                 .thenCompose(unused -> new MarkPass(bucket, evenIfNotDue).run());
         return marks.handle((unused, error) -> true)
-                // A compaction into the handoff pool could not remove the old packs.
-                .thenCompose(unused -> storage.pools().isHandingOff()
-                        ? CompletableFuture.allOf()
-                        : new PackQueuePass(bucket, evenIfNotDue).run().thenAccept(done -> {}))
+                .thenCompose(unused -> new PackQueuePass(bucket, evenIfNotDue).run())
                 .thenCompose(unused -> marks);
     }
 }

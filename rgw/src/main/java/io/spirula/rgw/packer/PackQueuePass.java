@@ -88,7 +88,8 @@ final class PackQueuePass {
     }
 
     private CompletableFuture<Void> lease(PackTask task) {
-        if (!evenIfNotDue && bucket.isLeased(task.leasedUntil())) {
+        // A compaction could not remove a pack from a pool that takes no writes.
+        if (bucket.isHandedOff(task.pack().place()) || !evenIfNotDue && bucket.isLeased(task.leasedUntil())) {
             return CompletableFuture.allOf();
         }
         PackTask own = task.leased(bucket.now().plus(bucket.settings().lease()));

@@ -48,7 +48,7 @@ public final class StoragePools {
     }
 
     /** Returns the pools of the storage classes as they were a few seconds ago at most. */
-    CompletableFuture<StorageClassPlacement> recent() {
+    public CompletableFuture<StorageClassPlacement> recent() {
         return lease.recent();
     }
 
