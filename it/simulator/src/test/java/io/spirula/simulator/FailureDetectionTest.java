@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.it.support.Tier;
+import io.spirula.librados.Rados;
+import io.spirula.mgr.plan.ClusterCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,6 +77,27 @@ class FailureDetectionTest {
         untilUpAndIn(2);
         assertThat(cluster.osdMap().osd(2).weight()).isEqualTo(OsdMapEntry.IN);
         assertThat(cluster.osdMap().osd(2).xinfo().laggyProbability()).isZero();
+    }
+
+    @Test
+    void osdsThatRarelyGetAProcessorDoNotBlameTheirPeers() {
+        List<SimOsd> slow = cluster.osds().subList(0, 2);
+        slow.forEach(SimOsd::crash);
+        simulation.runFor(SLACK);
+        Rados operator = simulation.await(cluster.connect(cluster.operator()), GRACE);
+        String keepUp = ClusterCommand.of("osd set-group", "flags", "nodown", "who", List.of("0", "1"))
+                .json();
+        assertThat(simulation.await(operator.async().monCommand(keepUp), GRACE).code())
+                .isZero();
+        slow.forEach(SimOsd::restart);
+        assertThat(simulation.runUntil(() -> slow.stream().allMatch(SimOsd::isActive), GRACE))
+                .isTrue();
+
+        for (int turn = 0; turn < 8; turn++) {
+            slow.forEach(osd -> osd.host().stall(SLACK));
+            assertThat(simulation.runUntil(() -> !isUp(2) || !isUp(3) || !isUp(4), SLACK.plusNanos(1)))
+                    .isFalse();
+        }
     }
 
     @Test

@@ -35,6 +35,9 @@ final class HeartbeatService {
     /** The interval at which a peer that refuses connections is reported again. */
     private static final Duration AGAIN = Duration.ofSeconds(1);
 
+    /** The delay of a timer up to which this OSD does not count as overloaded. */
+    private static final Duration USUAL_DELAY = Duration.ofMillis(250);
+
     final ReachabilityService reachability;
 
     private final OsdCore core;
@@ -196,10 +199,18 @@ final class HeartbeatService {
                 request);
     }
 
-    /** Sends the monitors new failure reports and withdrawals. */
-    void report() {
+    /**
+     * Sends the monitors new failure reports and withdrawals.
+     *
+     * @param dueNanos the time for which this call was scheduled
+     */
+    void report(long dueNanos) {
+        long now = clock.nanoTime();
+        if (now - dueNanos > USUAL_DELAY.toNanos()) {
+            heartbeats.wasBusy(dueNanos, now);
+        }
         if (isOn()) {
-            heartbeats.check(clock.nanoTime()).forEach(this::sendReport);
+            heartbeats.check(now).forEach(this::sendReport);
         }
     }
 

@@ -155,9 +155,7 @@ final class OsdBootSequence {
         return Duration.ofNanos(turnNanos - now);
     }
 
-    /**
-     * The first OSD lets the process finish its start, and the second lets the first warm it up. The others need less.
-     */
+    /** Returns 1 for the first OSD, so that the process finishes its start, and at most 6 for the last of many. */
     private double stepsUntilTurn(OsdMap map) {
         Bucket host = map.crushMap().parent(core.whoami);
         IntPredicate isHere = osd -> Objects.equals(host, map.crushMap().parent(osd));
@@ -173,7 +171,7 @@ final class OsdBootSequence {
             return 0;
         }
         long earlier = absent.stream().filter(osd -> osd < core.whoami).count();
-        return earlier == 0 ? 1 : 2 + (earlier - 1) * Math.min(0.5, 2.0 / absent.size());
+        return 1 + earlier * Math.min(1, 5.0 / absent.size());
     }
 
     private void startIfWaiting() {

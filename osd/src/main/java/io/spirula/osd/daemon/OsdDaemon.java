@@ -151,7 +151,7 @@ public final class OsdDaemon {
         core.monitors.subscribe("osd_pg_creates", 0);
         boot.start();
         heartbeats.start();
-        tick();
+        tick(core.reactor.clock().nanoTime());
         beacons.start();
         core.tuning.whenChanged(now -> beacons.start());
     }
@@ -168,10 +168,10 @@ public final class OsdDaemon {
     }
 
     /** Runs the checks that are due every second. */
-    private void tick() {
+    private void tick(long dueNanos) {
         if (!boot.isStopping()) {
             disk.check();
-            heartbeats.report();
+            heartbeats.report(dueNanos);
             beacons.reportUnreachablePorts();
             host.capacity.check();
             scrubScheduler.tick();
@@ -179,7 +179,8 @@ public final class OsdDaemon {
             if (boot.isActive()) {
                 host.requests.askAgainIfPassedOver();
             }
-            core.reactor.schedule(TICK, this::tick);
+            long next = core.reactor.clock().nanoTime() + TICK.toNanos();
+            core.reactor.schedule(TICK, () -> tick(next));
         }
     }
 

@@ -63,6 +63,12 @@ final class HeartbeatPeer {
         outstanding.put(nowNanos, new OutstandingPing(nowNanos + grace.toNanos(), false, front.isEmpty()));
     }
 
+    /** Extends the deadline of each heartbeat by the time that it has waited between two moments. */
+    void excuse(long fromNanos, long toNanos) {
+        outstanding.replaceAll((sent, ping) -> new OutstandingPing(
+                ping.deadlineNanos + Math.min(toNanos - fromNanos, toNanos - sent), ping.back, ping.front));
+    }
+
     /** Records a heartbeat reply. Replies to heartbeats older than one answered on both networks are ignored. */
     void answered(HeartbeatNetwork side, long sentNanos, long nowNanos, Instant wall) {
         OutstandingPing ping = outstanding.get(sentNanos);

@@ -88,6 +88,14 @@ public final class HeartbeatTracker {
         }
     }
 
+    /**
+     * Notes that this OSD could not read replies for a time, which therefore does not count against its peers.
+     * Otherwise the OSDs of an overloaded host would have the healthy ones marked down.
+     */
+    public void wasBusy(long sinceNanos, long nowNanos) {
+        peers.values().forEach(peer -> peer.excuse(sinceNanos, nowNanos));
+    }
+
     /** Checks the heartbeat deadlines, and returns the new failure reports and withdrawals for the monitors. */
     public List<PeerFailureReport> check(long nowNanos) {
         List<PeerFailureReport> notices = new ArrayList<>();

@@ -58,8 +58,7 @@ public final class OsdConf {
     public static final Setting<Boolean> OSD_BACKOFF_ON_UNFOUND =
             ALL.bool("osd_backoff_on_unfound", true).about("ask clients to hold back requests for unfound objects");
     public static final Setting<Duration> OSD_BOOT_STAGGER = ALL.seconds("osd_boot_stagger", FLOAT, 0)
-            .about(
-                    "seconds before the first two boots of a returning host's OSDs; the others follow within twice that");
+            .about("seconds between the boots of a returning host's OSDs; all boot within six times that");
     public static final Setting<Duration> OSD_BEACON_REPORT_INTERVAL = ALL.seconds(
                     "osd_beacon_report_interval", INT, 300)
             .about("seconds between an OSD's beacons to the monitors");
