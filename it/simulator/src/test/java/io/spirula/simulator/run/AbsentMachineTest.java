@@ -129,6 +129,49 @@ class AbsentMachineTest {
     }
 
     @Test
+    void theCopyOfTheMetadataFollowsTheData() {
+        SimGateway gateway = prepare();
+        var pools = gateway.gateway().storage().pools();
+        await(pools.maintainMetadataCopy());
+        osdsOf(1).forEach(SimOsd::crash);
+        simulation.runFor(Duration.ofSeconds(10));
+
+        await(pools.maintainMetadataCopy());
+        await(pools.maintainMetadataCopy());
+        assertThat(await(copyIn(S3Pools.HANDOFF))).isNotEmpty();
+
+        osdsOf(1).forEach(SimOsd::restart);
+        assertThat(simulation.runUntil(cluster::isClean, PATIENCE)).isTrue();
+        simulation.runFor(Duration.ofSeconds(10));
+        await(pools.maintainMetadataCopy());
+        assertThat(await(copyIn(S3Pools.HANDOFF))).isEmpty();
+        assertThat(await(copyIn(S3Pools.DATA))).as("a head and a chunk").hasSize(2);
+    }
+
+    private CompletableFuture<List<String>> copyIn(String pool) {
+        AsyncIoCtx io = await(operator.async().ioCtx(pool))
+                .withNamespace("metadata-copy")
+                .async();
+        return GatewayWorkload.names(io, ObjectCursor.START, new ArrayList<>());
+    }
+
+    @Test
+    void theOsdsOfAMachineReturnOneAfterTheOther() {
+        prepare();
+        osdsOf(1).forEach(SimOsd::crash);
+        simulation.runFor(Duration.ofSeconds(10));
+
+        osdsOf(1).forEach(SimOsd::restart);
+
+        assertThat(simulation.runUntil(() -> cluster.osdMap().isUp(1), Duration.ofSeconds(7)))
+                .isTrue();
+        assertThat(simulation.runUntil(() -> cluster.osdMap().isUp(4), Duration.ofSeconds(4)))
+                .isFalse();
+        assertThat(simulation.runUntil(() -> cluster.osdMap().isUp(4), Duration.ofSeconds(3)))
+                .isTrue();
+    }
+
+    @Test
     void withoutARedundantPlaceAWriteIsRefusedAtOnce() {
         SimGateway gateway = prepare();
         Stream.of(1, 2).flatMap(machine -> osdsOf(machine).stream()).forEach(SimOsd::crash);

@@ -44,8 +44,14 @@ record CopyState(Optional<CopyHead> current, Optional<Generation> building, long
         return current.map(head -> head.generation().pool());
     }
 
+    /** An abandoned generation in another pool counts as replaced, because that pool may not take a removal now. */
     CopyState leased(Generation generation, Instant now) {
-        return new CopyState(current, Optional.of(generation), Math.max(1, now.toEpochMilli()), replaced);
+        Stream<Generation> abandoned = building.filter(other -> !other.pool().equals(generation.pool())).stream();
+        return new CopyState(
+                current,
+                Optional.of(generation),
+                Math.max(1, now.toEpochMilli()),
+                Stream.concat(replaced.stream(), abandoned).toList());
     }
 
     CopyState released() {
@@ -63,5 +69,18 @@ record CopyState(Optional<CopyHead> current, Optional<Generation> building, long
 
     CopyState withOnlyCurrent() {
         return new CopyState(current, Optional.empty(), 0, List.of());
+    }
+
+    /** Returns the replaced and the abandoned generations. */
+    Stream<Generation> others() {
+        return Stream.concat(replaced.stream(), building.stream());
+    }
+
+    CopyState without(List<Generation> removed) {
+        return new CopyState(
+                current,
+                Optional.empty(),
+                0,
+                others().filter(other -> !removed.contains(other)).toList());
     }
 }

@@ -190,8 +190,7 @@ public final class RadosMetadataCopy implements MetadataCopy {
                 return CompletableFuture.allOf();
             }
             // The copy stays in its pool, because gateways may disagree about the placement for a while. It only
-            // follows
-            // the data into the handoff pool, and out of it.
+            // follows the data into the handoff pool, and out of it.
             String pool = state.pool()
                     .filter(present ->
                             !present.equals(S3Pools.HANDOFF) && !driver.store().isHandoff(place))
@@ -251,7 +250,10 @@ public final class RadosMetadataCopy implements MetadataCopy {
      */
     private CompletableFuture<Void> removeOthers(CopyJournal.View view) {
         CopyState state = view.state();
-        List<Generation> others = Stream.concat(state.replaced().stream(), state.building().stream())
+        // While the copy is in the handoff pool, the data pool takes no removals.
+        boolean isHandedOff = state.pool().equals(Optional.of(S3Pools.HANDOFF));
+        List<Generation> others = state.others()
+                .filter(other -> !isHandedOff || other.pool().equals(S3Pools.HANDOFF))
                 .toList();
         if (others.isEmpty() || state.isLeased() || state.current().isEmpty()) {
             return CompletableFuture.allOf();
@@ -262,7 +264,7 @@ public final class RadosMetadataCopy implements MetadataCopy {
                         other -> objects(view)
                                 .removeHeadBefore(other.pool(), current.generation())
                                 .thenCompose(x -> objects(view).removeChunks(other, current.chunks())))
-                .thenCompose(x -> journal.replace(state, state.withOnlyCurrent()))
+                .thenCompose(x -> journal.replace(state, state.without(others)))
                 .thenAccept(x -> {});
     }
 

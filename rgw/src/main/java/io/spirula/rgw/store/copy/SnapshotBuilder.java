@@ -53,7 +53,9 @@ final class SnapshotBuilder {
     CompletableFuture<Void> build(String pool) {
         return become(state.released())
                 .thenCompose(x -> AsyncLoop.each(
-                        state.building().stream().toList(), abandoned -> objects.removeChunks(abandoned, 0)))
+                        state.building().filter(other -> other.pool().equals(pool)).stream()
+                                .toList(),
+                        abandoned -> objects.removeChunks(abandoned, 0)))
                 .thenCompose(x -> state.current().isPresent() ? completedFuture(state.current()) : findUnlisted())
                 .thenCompose(previous -> {
                     long epoch = previous.map(head -> head.generation().epoch()).orElse(0L) + 1;
