@@ -2,6 +2,7 @@
 import dataclasses
 import importlib
 import itertools
+import os
 import random
 import threading
 import time
@@ -12,7 +13,7 @@ from harness.server import Server
 
 # Inline, packed, one piece, and several pieces.
 SIZES = [100, 100, 12_000, 12_000, 70_000, 70_000, 300_000, 300_000, 1_000_000, 9_000_000]
-KEYS, PAUSE = 40, 0.1
+KEYS, PAUSE, BLOCK = 40, 0.1, 4096
 
 
 def content(version: int) -> bytes:
@@ -106,32 +107,57 @@ class S3Load:
         self.is_stopped = True
 
 
-class ImageLoad:
-    """A thread of Ceph's librbd that writes blocks of a disk image, and reads them again."""
+class BlockLoad:
+    """A thread that writes blocks of 256 MiB of storage, and reads them again."""
 
-    def __init__(self, conf: str) -> None:
-        # The program's help needs neither, and the type checker would take the directory rbd for the module.
-        rados, rbd = importlib.import_module("rados"), importlib.import_module("rbd")
-        self.client = rados.Rados(conffile=conf)
-        self.client.connect()
-        pool = self.client.open_ioctx("rbd")
-        rbd.RBD().create(pool, "image", 256 << 20)
-        self.image = rbd.Image(pool, "image")
+    def __init__(self, name: str, read: Callable[[int], bytes], write: Callable[[int, bytes], None]) -> None:
+        self.name, self.read, self.write = name, read, write
         self.blocks: dict[int, bytes] = {}
-        self.rounds, self.is_stopped = 0, False
+        self.rounds, self.longest, self.is_stopped = 0, 0.0, False
         self.thread = threading.Thread(target=self.run, daemon=True)
         self.thread.start()
 
     def run(self) -> None:
         while not self.is_stopped:
-            offset = random.randrange(256) << 20
-            expect(self.image.read(offset, 4096) == self.blocks.get(offset, bytes(4096)), "a block has changed")
-            self.blocks[offset] = random.randbytes(4096)
-            self.image.write(self.blocks[offset], offset)
-            self.image.flush()
-            self.image.invalidate_cache()
-            self.rounds += 1
+            start, offset = time.monotonic(), random.randrange(256) << 20
+            expect(self.read(offset) == self.blocks.get(offset, bytes(BLOCK)), f"a block of {self.name} has changed")
+            self.blocks[offset] = random.randbytes(BLOCK)
+            self.write(offset, self.blocks[offset])
+            self.rounds, self.longest = self.rounds + 1, max(self.longest, time.monotonic() - start)
             time.sleep(PAUSE)
 
     def stop(self) -> None:
         self.is_stopped = True
+
+
+def image_load(conf: str) -> BlockLoad:
+    """Uses a disk image through Ceph's librbd."""
+    # The program's help needs neither, and the type checker would take the directory rbd for the module.
+    rados, rbd = importlib.import_module("rados"), importlib.import_module("rbd")
+    client = rados.Rados(conffile=conf, conf={"rbd_cache": "false"})
+    client.connect()
+    pool = client.open_ioctx("rbd")
+    rbd.RBD().create(pool, "image", 256 << 20)
+    image = rbd.Image(pool, "image")
+    return BlockLoad("the image", lambda at: image.read(at, BLOCK), lambda at, data: image.write(data, at))
+
+
+def file_load(conf: str) -> BlockLoad:
+    """Uses a file for each block through Ceph's libcephfs. Each write replaces its file, which needs the MDS."""
+    files = importlib.import_module("cephfs").LibCephFS(conffile=conf, conf={"client_oc": "false"})
+    files.mount()
+
+    def read(offset: int) -> bytes:
+        descriptor = files.open(f"/{offset}", os.O_RDWR | os.O_CREAT, 0o644)
+        data: bytes = files.read(descriptor, 0, BLOCK)
+        files.close(descriptor)
+        return data or bytes(BLOCK)
+
+    def write(offset: int, data: bytes) -> None:
+        descriptor = files.open("/new", "w", 0o644)
+        files.write(descriptor, data, 0)
+        files.fsync(descriptor, 0)
+        files.close(descriptor)
+        files.rename("/new", f"/{offset}")
+
+    return BlockLoad("the files", read, write)

@@ -14,7 +14,7 @@ from harness.processes import attempt, run, spawn
 from harness.server import Server
 from harness.tables import show
 
-from .load import ImageLoad, S3Load, Tally
+from .load import S3Load, Tally, file_load, image_load
 from .site import SPIRULA, Site
 
 # The time for which a machine is off. It exceeds every timeout after which a cluster goes on without one.
@@ -121,8 +121,10 @@ class Scenarios:
 
     def grow(self) -> None:
         site, load = self.machines(1, "2+2")
-        image = ImageLoad(site.conf())
-        self.cleanup.callback(image.stop)
+        site.ceph("fs", "volume", "create", "files")
+        others = [image_load(site.conf()), file_load(site.conf())]
+        for other in others:
+            self.cleanup.callback(other.stop)
         for added, layout in (((2, 3), "4+2"), ((4, 5), "9+3")):
             for number in added:
                 site.add(number)
@@ -130,10 +132,13 @@ class Scenarios:
             say(site.last("usable"))
             load.take().require_no_failure(f"the change to {layout}")
             for number in sorted(site.servers):
-                rounds = image.rounds
+                for other in others:
+                    other.rounds, other.longest = 0, 0
                 for tally in switch_off(site, load, number, True):
                     tally.require_no_failure(f"the reboot of machine {number}")
-                expect(image.thread.is_alive() and image.rounds > rounds + OFF, "the disk image has not gone on")
+                for other in others:
+                    say(f"{other.name}: {other.rounds} writes, the longest in {other.longest:.1f} s")
+                    expect(other.thread.is_alive() and other.rounds > OFF and other.longest < OFF, "that is a pause")
             load.check_all()
 
     def outage(self) -> None:

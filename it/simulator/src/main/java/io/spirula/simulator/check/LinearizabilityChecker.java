@@ -262,4 +262,8 @@ public final class LinearizabilityChecker {
     public void excuseIfAmong(ExcusedObjects excused) {
         isExcused = () -> excused.contains(Bytes.of(object));
     }
+
+    public String name() {
+        return object;
+    }
 }

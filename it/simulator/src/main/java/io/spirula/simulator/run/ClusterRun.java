@@ -7,6 +7,7 @@ import io.spirula.common.maps.OsdState;
 import io.spirula.common.maps.UpActing;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.pg.PgLogEntry;
+import io.spirula.common.types.PgId;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.osd.peering.ActingSetThresholds;
@@ -36,6 +37,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -561,9 +563,8 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
      */
     private void adoptOrphans() {
         orphans.removeIf(orphan -> {
-            boolean decided = !isAnythingInFlight(orphan.client)
-                    && takesWrites(
-                            objects.contains(orphan.object) ? List.of(POOL) : List.of(S3Pools.INDEX, S3Pools.META));
+            boolean decided =
+                    !isAnythingInFlight(orphan.client) && pgsOf(orphan.object).allMatch(this::takesWrites);
             if (decided) {
                 orphan.object.abandon(orphan.operation);
             }
@@ -571,23 +572,29 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
         });
     }
 
-    private boolean takesWrites(List<String> pools) {
+    /** Returns the PGs that may decide about a write. An S3 object's index entry moves when its bucket is resharded. */
+    private Stream<PgId> pgsOf(LinearizabilityChecker object) {
         OsdMap map = cluster.osdMap();
-        return pools.stream()
-                .mapToLong(map::poolId)
-                .allMatch(pool -> cluster.osds().stream()
-                                .flatMap(osd -> osd.pgs().stream())
-                                .filter(pg -> pg.id().pg().pool() == pool
-                                        && pg.isActive()
-                                        && pg.map()
-                                                .acting()
-                                                .equals(map.pgToUpActing(pg.id().pg())
-                                                        .acting()))
-                                .filter(pg -> pg.map().acting().stream()
-                                        .allMatch(osd -> osd == UpActing.NONE
-                                                || cluster.osds().get(osd).isUp()))
-                                .count()
-                        >= Objects.requireNonNull(map.pool(pool)).pgNum());
+        if (objects.contains(object)) {
+            return Stream.of(map.objectToPg(map.poolId(POOL), Bytes.EMPTY, Bytes.EMPTY, Bytes.of(object.name())));
+        }
+        return Stream.of(S3Pools.INDEX, S3Pools.META)
+                .map(map::poolId)
+                .flatMap(pool -> IntStream.range(
+                                0, Objects.requireNonNull(map.pool(pool)).pgNum())
+                        .mapToObj(seed -> new PgId(pool, seed)));
+    }
+
+    private boolean takesWrites(PgId id) {
+        List<Integer> acting = cluster.osdMap().pgToUpActing(id).acting();
+        return acting.stream()
+                        .allMatch(osd ->
+                                osd == UpActing.NONE || cluster.osds().get(osd).isUp())
+                && cluster.osds().stream()
+                        .flatMap(osd -> osd.pgs().stream())
+                        .anyMatch(pg -> pg.id().pg().equals(id)
+                                && pg.isActive()
+                                && pg.map().acting().equals(acting));
     }
 
     private boolean isAnythingInFlight(SimClient.ClientProcess client) {
