@@ -4,10 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.deployment.LayoutRequest;
 import io.spirula.common.deployment.S3Pools;
+import io.spirula.common.env.Futures;
 import io.spirula.common.format.NumberFormats;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
 import io.spirula.mgr.plan.ClusterCommand;
+import io.spirula.mgr.plan.ClusterFollower;
 import io.spirula.mgr.plan.ClusterState;
 import io.spirula.mgr.plan.Layout;
 import io.spirula.mgr.plan.LayoutChoice;
@@ -97,9 +99,10 @@ public final class LayoutChange {
 
     private void follow(LayoutPlan plan) throws InterruptedException {
         ClusterState state = admin.state();
+        var follower = new ClusterFollower(admin.rados().async(), () -> {});
         for (int poll = 1; LayoutPlan.next(state).equals(Optional.of(plan.layout())); poll++) {
             Thread.sleep(POLL);
-            state = admin.state();
+            state = Futures.await(follower.refresh()).orElse(state);
             if (poll % POLLS_PER_LINE == 0) {
                 out.println(NumberFormats.bytes(storedBytes(name -> !name.equals(plan.pool()))) + " are left"
                         + obstacle(state));

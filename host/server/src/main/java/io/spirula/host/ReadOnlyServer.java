@@ -49,7 +49,6 @@ final class ReadOnlyServer {
     private static final Logger LOG = LoggerFactory.getLogger(ReadOnlyServer.class);
     private static final String LOOPBACK = "127.0.0.1";
     private static final Duration POLL = Duration.ofMillis(500);
-    private static final Duration STOP_STEP = Duration.ofSeconds(3);
 
     /** The time after which a gateway that does not listen probably waits for the absent disks. */
     private static final Duration START = Duration.ofSeconds(30);
@@ -127,7 +126,7 @@ final class ReadOnlyServer {
             probes.readiness.notServing("the daemons are stopping");
             link.stop();
             for (List<Supervisor> some : List.of(services.supervisors().toList(), osds, monitors)) {
-                Supervisor.stop(some, STOP_STEP);
+                Supervisor.stop(some, RunningHost.STOP_STEP);
             }
         }
     }
@@ -168,10 +167,7 @@ final class ReadOnlyServer {
                 monitors.add(daemons.startMonitorInMemory(label.monitor(), copy));
             }
         });
-        // A client that finds no monitor would wait for seconds before its next attempt.
-        while (monitors.stream().anyMatch(Supervisor::isStarting)) {
-            Thread.sleep(10);
-        }
+        RunningHost.awaitMonitors(process, () -> monitors.stream().anyMatch(Supervisor::isStarting));
         return true;
     }
 
@@ -204,6 +200,7 @@ final class ReadOnlyServer {
     private void serveS3(ClusterAdmin admin, ClusterState state, ServerProbes probes, ServerReport report)
             throws InterruptedException {
         long beganNanos = System.nanoTime();
+        boolean lacksShards = lacksShards(state.map());
         services.startGateway(state.host(link.membership().host()), admin);
         while (!haveDisksChanged && process.pause(POLL)) {
             probes.beginRound();
@@ -214,17 +211,20 @@ final class ReadOnlyServer {
                 probes.readiness.behind("half of the disks are missing, so only reads work", true);
             }
             if (serves || System.nanoTime() - beganNanos > START.toNanos()) {
-                report.withHalfOfDisks(serves, link.missing(state), problems(state.map()));
+                report.withHalfOfDisks(serves, link.missing(state), problems(lacksShards));
             }
         }
     }
 
-    private List<String> problems(OsdMap map) {
+    private boolean lacksShards(OsdMap map) {
         long pool = map.poolId(S3Pools.defaultDataPool(map));
         int needed = Optional.ofNullable(map.pool(pool)).map(map::dataShards).orElse(0);
-        boolean lacksShards = pool >= 0
+        return pool >= 0
                 && map.poolToUpActing(pool).stream()
                         .anyMatch(pg -> pg.up().stream().filter(link::has).count() < needed);
+    }
+
+    private List<String> problems(boolean lacksShards) {
         return Stream.of(
                         disks.problems().stream(),
                         Stream.concat(services.supervisors(), osds.stream())

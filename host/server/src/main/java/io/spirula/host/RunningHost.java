@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +46,7 @@ final class RunningHost {
     private static final Path CEPH_HOME = Path.of("/var/lib/ceph");
 
     /** The time for each of the three steps of a stop. The process ends after ten seconds in any case. */
-    private static final Duration STOP_STEP = Duration.ofSeconds(3);
+    static final Duration STOP_STEP = Duration.ofSeconds(3);
 
     final ClusterLink link;
     final HostDaemons daemons;
@@ -64,7 +65,7 @@ final class RunningHost {
     private @Nullable ClusterAdmin admin;
     private @Nullable ClusterFollower follower;
     private String absence = "";
-    private boolean isOneServer;
+    private @Nullable ClusterState lastState;
 
     /** The number of the key with which the session has logged in. */
     private int sessionKey;
@@ -197,8 +198,9 @@ final class RunningHost {
 
     /** Returns whether a {@link ReadOnlyServer} could do more than these daemons. */
     boolean hasLostHalf() {
-        return isOneServer
-                && link.latest() == null
+        return link.latest() == null
+                && lastState != null
+                && FaultTolerance.isOneServer(lastState)
                 && ReadOnlyServer.isHalf(
                         link.membership(),
                         agents.stream()
@@ -252,7 +254,7 @@ final class RunningHost {
             link.publish(snapshot.orElse(null));
             snapshot.map(ClusterLink.Snapshot::state).ifPresent(state -> {
                 attach(state);
-                isOneServer = FaultTolerance.isOneServer(state);
+                lastState = state;
             });
             return snapshot;
         } catch (RadosException.PermissionDenied e) {
@@ -284,12 +286,16 @@ final class RunningHost {
         }
     }
 
-    private Optional<ClusterAdmin> connect() throws InterruptedException {
-        // A client that finds no monitor would wait for seconds before its next attempt.
+    /** Waits for monitors to start, because a client that finds none would wait for seconds before its next attempt. */
+    static void awaitMonitors(DaemonOwner process, BooleanSupplier areStarting) throws InterruptedException {
         long polls = MONITOR_START.dividedBy(POLL);
-        while (polls > 0 && agents.stream().anyMatch(DiskAgent::isStartingMonitor) && process.pause(POLL)) {
+        while (polls > 0 && areStarting.getAsBoolean() && process.pause(POLL)) {
             polls--;
         }
+    }
+
+    private Optional<ClusterAdmin> connect() throws InterruptedException {
+        awaitMonitors(process, () -> agents.stream().anyMatch(DiskAgent::isStartingMonitor));
         List<String> present = presentMonitors();
         // While no peer answers, the last known addresses are the only way to the other servers' monitors.
         Stream<String> known = ownMonitors().containsAll(present)

@@ -137,13 +137,18 @@ public record LayoutPlan(ClusterState state, Layout layout, String pool) {
      * @param storedBytes the size of the S3 data
      */
     public static Optional<LayoutChoice> improvement(ClusterState state, long storedBytes) {
+        return isManaged(state)
+                ? Optional.of(LayoutChoice.of(state)).filter(best -> isImprovement(state, best, storedBytes))
+                : Optional.empty();
+    }
+
+    private static boolean isImprovement(ClusterState state, LayoutChoice best, long storedBytes) {
         HostWeights weights = HostWeights.of(state);
-        if (!isManaged(state) || !weights.isComplete() || weights.disks() == 0) {
-            return Optional.empty();
+        if (!weights.isComplete() || weights.disks() == 0) {
+            return false;
         }
         Layout layout = wanted(state).orElseThrow();
         LayoutChoice present = LayoutChoice.rate(weights, layout);
-        LayoutChoice best = LayoutChoice.of(state);
         boolean hasSameHosts =
                 Integer.toString(weights.hosts().size()).equals(state.records().get(AUTO));
         boolean isBetter = !LayoutChoice.protects(weights, layout)
@@ -153,8 +158,7 @@ public record LayoutPlan(ClusterState state, Layout layout, String pool) {
                                 || best.heals()
                                         && !present.heals()
                                         && best.bytes() * LayoutChoice.SAME >= present.bytes());
-        return Optional.of(best)
-                .filter(choice -> isBetter && !choice.layout().equals(layout) && hasRoom(state, choice, storedBytes));
+        return isBetter && !best.layout().equals(layout) && hasRoom(state, best, storedBytes);
     }
 
     private static boolean hasRoom(ClusterState state, LayoutChoice choice, long storedBytes) {
@@ -224,12 +228,15 @@ public record LayoutPlan(ClusterState state, Layout layout, String pool) {
         List<String> lines = new ArrayList<>();
         if (isPinned(state)) {
             lines.add(layout + " is pinned");
-            improvement(state, 0)
-                    .ifPresent(better -> lines.add(better.layout() + " would be better: " + better.reason()
-                            + "; 'spirula change-layout DISK auto' lets the manager choose"));
+            if (isImprovement(state, best, 0)) {
+                lines.add(best.layout() + " would be better: " + best.reason()
+                        + "; 'spirula change-layout DISK auto' lets the manager choose");
+            }
+        } else if (!HostWeights.of(state).isComplete()) {
+            lines.add(layout + ", which the manager keeps while disks are missing");
         } else if (best.layout().equals(layout)) {
             lines.add(layout + ", chosen because " + best.reason());
-        } else if (improvement(state, 0).isPresent()) {
+        } else if (isImprovement(state, best, 0)) {
             lines.add(layout + "; the manager changes to " + best.layout()
                     + " when the disks have settled, if the data fits");
         } else {

@@ -17,12 +17,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Creates the pools of a new cluster, and adds redundancy to all pools as disks and hosts are added. Never lowers a
- * pool's protection, or its {@code min_size}. All commands can be repeated.
+ * Creates the pools of a new cluster, and adapts the copies and rules of all pools to its disks and hosts. Never lowers
+ * a pool's {@code min_size}. All commands can be repeated.
  */
 public final class PoolPlan {
     /** The pool for RBD images, under the name that {@code rbd} uses by default. */
@@ -278,39 +279,30 @@ public final class PoolPlan {
 
     /** Gives the S3 index and metadata a fourth copy if the data survives three losses. Their min_size stays 2. */
     private static List<ClusterCommand> fourthCopy(ClusterState state) {
-        OsdMap map = state.map();
-        return S3_METADATA.stream()
-                .filter(name -> {
-                    PgPool pool = map.pool(map.poolId(name));
-                    return layout(state).orElseThrow().m() > 2
-                            && LayoutPlan.next(state).isEmpty()
-                            && pool != null
-                            && pool.size() == 3
-                            && !pool.has(PoolFlag.NOSIZECHANGE)
-                            && FailureDomain.of(map.crushMap(), pool.crushRule())
-                                    .filter(domain -> domain.equals(FailureDomain.OSD)
-                                            || domain.equals(FailureDomain.HOST)
-                                                    && hosts(state).size() > 3)
-                                    .isPresent();
-                })
-                .map(name -> setPool(name, "size", 4))
-                .toList();
+        if (layout(state).orElseThrow().m() <= 2 || LayoutPlan.next(state).isPresent()) {
+            return List.of();
+        }
+        Predicate<PgPool> hasPlace = pool -> FailureDomain.of(state.map().crushMap(), pool.crushRule())
+                .filter(domain -> domain.equals(FailureDomain.OSD)
+                        || domain.equals(FailureDomain.HOST) && hosts(state).size() > 3)
+                .isPresent();
+        return resizeS3Metadata(state.map(), hasPlace.and(pool -> pool.size() == 3), 4);
     }
 
     /** Takes that copy back after a change to a code with two parity shards, so that a fourth host can leave. */
     static List<ClusterCommand> withoutFourthCopy(ClusterState state, Layout next) {
-        OsdMap map = state.map();
+        return layout(state).orElseThrow().m() > 2 && next.m() <= 2 && copies(state) == 3
+                ? resizeS3Metadata(state.map(), pool -> pool.size() == 4, 3)
+                : List.of();
+    }
+
+    private static List<ClusterCommand> resizeS3Metadata(OsdMap map, Predicate<PgPool> isWanted, int size) {
         return S3_METADATA.stream()
                 .filter(name -> {
                     PgPool pool = map.pool(map.poolId(name));
-                    return layout(state).orElseThrow().m() > 2
-                            && next.m() <= 2
-                            && copies(state) == 3
-                            && pool != null
-                            && pool.size() == 4
-                            && !pool.has(PoolFlag.NOSIZECHANGE);
+                    return pool != null && !pool.has(PoolFlag.NOSIZECHANGE) && isWanted.test(pool);
                 })
-                .map(name -> setPool(name, "size", 3))
+                .map(name -> setPool(name, "size", size))
                 .toList();
     }
 

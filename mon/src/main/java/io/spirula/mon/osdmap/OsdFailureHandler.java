@@ -235,7 +235,7 @@ final class OsdFailureHandler {
         expire(map.rangeBlocklist(), OsdMapIncremental.Builder::unblockRange);
     }
 
-    /** Lets PGs below min_size serve reads, once all OSDs that are up or in have a release that expects that. */
+    /** Enables reads below min_size, once all OSDs that are up or in have a release that expects them. */
     private void enableReadOnlyPgs() {
         OsdMap map = osdmap.map();
         if ((map.flags() & OsdMapFlag.READ_ONLY_PGS) == 0
