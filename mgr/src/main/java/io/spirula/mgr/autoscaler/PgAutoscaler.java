@@ -6,13 +6,14 @@ import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.mgr.stats.PgMap;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
 /**
  * Computes the recommended number of placement groups for each pool, from the share of the capacity that the pool uses
@@ -29,16 +30,14 @@ public final class PgAutoscaler {
     private final PgMap pgMap;
     private final ToLongFunction<Long> stored;
     private final long pgsPerOsd;
-    private final Map<Integer, CrushSubtreeBudget> byRoot = new TreeMap<>();
-    private final Set<Integer> overlapping = new LinkedHashSet<>();
+    private final Map<Integer, CrushSubtreeBudget> byRule = new TreeMap<>();
     private final List<PgNumRecommendation> advices = new ArrayList<>();
 
     /**
-     * The OSDs under one CRUSH root, which several pools may share. Holds their capacity and the number of PGs that the
-     * autoscaler can still give to those pools.
+     * The OSDs that a CRUSH rule can choose, which several pools may share. Holds their capacity and the number of PGs
+     * that the autoscaler can still give to those pools.
      */
     private static final class CrushSubtreeBudget {
-        private final Set<Integer> osds = new LinkedHashSet<>();
         private int pools;
         private int settled;
         private long pgsLeft;
@@ -95,7 +94,7 @@ public final class PgAutoscaler {
     }
 
     /**
-     * Returns the recommendations for all pools except pools whose CRUSH rules use overlapping subtrees.
+     * Returns the recommendations for all pools. An OSD in several subtrees gives each an equal part of its PGs.
      *
      * @param stored returns the stored bytes of a pool
      * @param pgsPerOsd the target number of placement groups per OSD (mon_target_pg_per_osd)
@@ -113,27 +112,10 @@ public final class PgAutoscaler {
     }
 
     private void findSubtrees() {
-        List<CrushSubtreeBudget> subtrees = new ArrayList<>();
+        Map<Set<Integer>, CrushSubtreeBudget> subtrees = new LinkedHashMap<>();
         map.pools().forEach((id, pool) -> {
-            int root = root(pool);
-            List<Integer> osds = map.crushMap().leaves(root);
-            CrushSubtreeBudget found = null;
-            for (Map.Entry<Integer, CrushSubtreeBudget> e : byRoot.entrySet()) {
-                if (osds.stream().anyMatch(e.getValue().osds::contains)) {
-                    found = e.getValue();
-                    if (e.getKey() != root) {
-                        overlapping.add(e.getKey());
-                        overlapping.add(root);
-                    }
-                    break;
-                }
-            }
-            if (found == null) {
-                found = new CrushSubtreeBudget();
-                subtrees.add(found);
-            }
-            byRoot.put(root, found);
-            found.osds.addAll(osds);
+            CrushSubtreeBudget found = byRule.computeIfAbsent(
+                    pool.crushRule(), _ -> subtrees.computeIfAbsent(osds(pool), _ -> new CrushSubtreeBudget()));
             found.pools++;
             double ratio = real(pool, "target_size_ratio", 0);
             if (ratio > 0) {
@@ -142,12 +124,22 @@ public final class PgAutoscaler {
                 found.targetBytes += integer(pool, "target_size_bytes", 0) * map.rawUsedRate(pool);
             }
         });
-        for (CrushSubtreeBudget subtree : subtrees) {
-            subtree.pgsLeft = subtree.osds.size() * pgsPerOsd;
-            pgMap.osds().forEach((osd, stat) -> {
-                subtree.capacity += subtree.osds.contains(osd) ? stat.statfs().total() : 0;
-            });
-        }
+        Map<Integer, Integer> sharers = new HashMap<>();
+        subtrees.keySet().forEach(osds -> osds.forEach(osd -> sharers.merge(osd, 1, Integer::sum)));
+        subtrees.forEach((osds, subtree) -> {
+            subtree.pgsLeft = osds.stream()
+                    .mapToLong(osd -> pgsPerOsd / sharers.getOrDefault(osd, 1))
+                    .sum();
+            pgMap.osds()
+                    .forEach((osd, stat) -> subtree.capacity +=
+                            osds.contains(osd) ? stat.statfs().total() : 0);
+        });
+    }
+
+    private Set<Integer> osds(PgPool pool) {
+        return PoolLookup.roots(map, pool).stream()
+                .flatMap(root -> map.crushMap().leaves(root).stream())
+                .collect(Collectors.toSet());
     }
 
     private void allocatePgs() {
@@ -175,7 +167,7 @@ public final class PgAutoscaler {
     }
 
     private CrushSubtreeBudget subtree(PgPool pool) {
-        CrushSubtreeBudget subtree = byRoot.get(root(pool));
+        CrushSubtreeBudget subtree = byRule.get(pool.crushRule());
         return subtree == null ? new CrushSubtreeBudget() : subtree;
     }
 
@@ -208,7 +200,7 @@ public final class PgAutoscaler {
 
     private void adviseOf(long id, PgPool pool, double share, boolean takesFromRest) {
         CrushSubtreeBudget subtree = subtree(pool);
-        if (overlapping.contains(root(pool)) || subtree.capacity == 0) {
+        if (subtree.capacity == 0) {
             return;
         }
         double used = share * subtree.pgsLeft;

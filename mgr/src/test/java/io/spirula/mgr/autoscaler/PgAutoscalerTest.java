@@ -1,7 +1,9 @@
 package io.spirula.mgr.autoscaler;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
+import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.Racks;
 import io.spirula.common.maps.pool.PgPool;
@@ -10,10 +12,12 @@ import io.spirula.common.maps.pool.PoolOptions;
 import io.spirula.common.message.osd.PgStatsReport;
 import io.spirula.common.pg.stats.OsdStat;
 import io.spirula.common.pg.stats.StoreStatfs;
+import io.spirula.crush.CrushEditor;
 import io.spirula.mgr.stats.PgMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +27,8 @@ class PgAutoscalerTest {
 
     private final TreeMap<Long, PgPool> pools = new TreeMap<>();
     private final TreeMap<Long, Long> stored = new TreeMap<>();
+
+    private OsdMap racks = Racks.of(2, 3, 2);
 
     private void pool(long id, int pgNum, long bytes, String option, double value, boolean bulk) {
         PoolOptions options = PoolOptions.NONE;
@@ -49,7 +55,7 @@ class PgAutoscalerTest {
      * groups.
      */
     private List<PgAutoscaler.PgNumRecommendation> advise() {
-        OsdMap map = Racks.of(2, 3, 2).toBuilder().pools(pools).build();
+        OsdMap map = racks.toBuilder().pools(pools).build();
         PgMap pgMap = new PgMap();
         StoreStatfs space = new StoreStatfs(TIB, TIB, 0, 0, 0, 0, 0, 0, 0, 0);
         OsdStat z = OsdStat.ZERO;
@@ -84,6 +90,22 @@ class PgAutoscalerTest {
         assertThat(advice.wouldAdjust()).isEqualTo(changes);
         assertThat(advice.capacity()).isEqualTo(12 * TIB);
         assertThat(advice.rate()).isEqualTo(3.0);
+    }
+
+    @Test
+    void poolsWhoseRulesOverlapShareThePgsOfTheCommonOsds() {
+        CrushEditor crush = new CrushEditor(racks.crushMap());
+        IntStream.range(0, 12).forEach(osd -> crush.setDeviceClass(osd, osd % 2 == 0 ? "ssd" : "hdd"));
+        crush.rebuildShadowTrees();
+        int rule = crush.addSimpleRule("fast", "default", "host", "ssd", "firstn", 1);
+        racks = racks.toBuilder().crush(Bytes.wrap(crush.build().encode())).build();
+        pool(1, 32, 0, "", 0, true);
+        pool(2, 1, 0, "", 0, true);
+        pools.computeIfPresent(2L, (_, pool) -> pool.toBuilder().crushRule(rule).build());
+
+        assertThat(advise())
+                .extracting(PgAutoscaler.PgNumRecommendation::ideal, advice -> advice.capacity() / TIB)
+                .containsExactly(tuple(300, 12L), tuple(100, 6L));
     }
 
     @Test
