@@ -3,6 +3,7 @@ package io.spirula.host;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.store.FileSystemEntries;
 import io.spirula.common.store.MountCheck;
 import io.spirula.common.types.Uuid;
 import io.spirula.host.disk.DiskDirectory;
@@ -128,7 +129,7 @@ record DeviceAccess(Helper helper) {
     private static void requireEmpty(Path directory) throws IOException {
         if (Files.exists(directory) && !Files.exists(directory.resolve(OsdDirectory.UUID))) {
             try (Stream<Path> files = Files.list(directory)) {
-                if (files.anyMatch(file -> !file.endsWith("lost+found"))) {
+                if (files.anyMatch(file -> !FileSystemEntries.includes(String.valueOf(file.getFileName())))) {
                     throw new ConfigException(directory + " is not empty: give an empty directory");
                 }
             }

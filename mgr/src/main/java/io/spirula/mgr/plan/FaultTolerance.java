@@ -46,8 +46,7 @@ public record FaultTolerance(int serving, int reading, int keeping) {
     }
 
     private static Function<Integer, String> devices(ClusterState state) {
-        Map<Integer, String> known = state.disks().stream()
-                .collect(Collectors.toMap(KnownDisk::osd, disk -> disk.host() + " " + disk.device()));
+        Map<Integer, String> known = KnownDisk.devices(state.disks());
         return osd -> known.getOrDefault(osd, "osd." + osd);
     }
 

@@ -1,17 +1,29 @@
 package io.spirula.mgr.plan;
 
+import static java.util.Objects.requireNonNull;
+
 import io.spirula.common.types.Uuid;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A disk of a server, as the cluster remembers it.
  *
  * @param uuid the uuid of its OSD
- * @param device a name that the host's disks share if they fail together
+ * @param device the names of the host's drives under it, joined by {@link #DRIVE_SEPARATOR}
  * @param path the directory under which it was last seen
  */
 public record KnownDisk(int osd, Uuid uuid, String host, String device, String path) {
+    public static final String DRIVE_SEPARATOR = "+";
+
     static final String RECORDS = "disk/";
 
     private static final String MONITOR_PREFIX = "disk-";
@@ -23,6 +35,27 @@ public record KnownDisk(int osd, Uuid uuid, String host, String device, String p
         return words.length == 4 && UUID.matcher(words[0]).matches()
                 ? Optional.of(new KnownDisk(osd, Uuid.parse(words[0]), words[1], words[2], words[3]))
                 : Optional.empty();
+    }
+
+    /** Returns a name for each OSD, which those share that are connected by common drives, and so may fail together. */
+    static Map<Integer, String> devices(List<KnownDisk> disks) {
+        Map<String, SortedSet<String>> connected = new HashMap<>();
+        for (KnownDisk disk : disks) {
+            SortedSet<String> all = new TreeSet<>(disk.drives());
+            disk.drives().forEach(drive -> all.addAll(connected.getOrDefault(drive, Collections.emptySortedSet())));
+            all.forEach(drive -> connected.put(drive, all));
+        }
+        return disks.stream()
+                .collect(Collectors.toMap(
+                        KnownDisk::osd,
+                        disk -> requireNonNull(connected.get(disk.drives().getFirst()))
+                                .getFirst()));
+    }
+
+    private List<String> drives() {
+        return Stream.of(device.split(Pattern.quote(DRIVE_SEPARATOR), -1))
+                .map(drive -> host + " " + drive)
+                .toList();
     }
 
     /** Returns the command that makes the cluster remember this disk. */

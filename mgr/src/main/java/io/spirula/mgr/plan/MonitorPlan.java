@@ -1,5 +1,7 @@
 package io.spirula.mgr.plan;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -93,6 +95,7 @@ public record MonitorPlan(ClusterState state, List<String> wanted) {
     private static Stream<Site> sites(ClusterState state) {
         Predicate<String> serves = host -> state.host(host).state() == HostRecord.State.SERVING;
         boolean hasLayout = PoolPlan.layout(state).isPresent();
+        Map<Integer, String> devices = KnownDisk.devices(state.disks());
         Stream<Site> disks = state.disks().stream()
                 .filter(disk -> hasLayout && !disk.isAttached() && serves.test(disk.host()))
                 .filter(disk -> !state.isDestroyed(disk.osd()) && !RetiredDisk.isRetired(state, disk))
@@ -100,7 +103,7 @@ public record MonitorPlan(ClusterState state, List<String> wanted) {
                 .map(disk -> new Site(
                         disk.monitor(),
                         NodePlan.machineOf(state, disk),
-                        disk.host() + " " + disk.device(),
+                        requireNonNull(devices.get(disk.osd())),
                         state.map().isUp(disk.osd()),
                         state.map().isIn(disk.osd()),
                         false));

@@ -10,6 +10,7 @@ import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.store.AtomicFile;
 import io.spirula.common.store.DirectoryFsync;
 import io.spirula.common.store.DirectoryTreeDeleter;
+import io.spirula.common.store.FileSystemEntries;
 import io.spirula.common.store.MountCheck;
 import io.spirula.common.types.IpNetwork;
 import io.spirula.mgr.plan.KnownDisk;
@@ -60,11 +61,8 @@ public final class DiskDirectory {
 
     private static final Set<String> OWN_FILES = Set.of("osd", "mon", PARTIAL_MONITOR, CONF, KEYRING);
 
-    /**
-     * The beginnings of the names that an empty disk may have: those of its file system, and of an unfinished claim.
-     */
-    private static final List<String> IGNORED =
-            List.of("lost+found", ".snap", ".zfs", LOCK, REPLACE, ADDRESSES, LABEL + ".");
+    /** The beginnings of the names that an unfinished claim leaves on an empty disk. */
+    private static final List<String> IGNORED = List.of(LOCK, REPLACE, ADDRESSES, LABEL + ".");
 
     private static final Path MEMORY = Path.of("/dev/shm");
     private static final int FILE_BYTES_MAX = 64 << 10;
@@ -192,7 +190,8 @@ public final class DiskDirectory {
     private List<String> names() throws IOException {
         try (Stream<Path> files = Files.list(path)) {
             return files.map(file -> String.valueOf(file.getFileName()))
-                    .filter(name -> IGNORED.stream().noneMatch(name::startsWith))
+                    .filter(name -> !FileSystemEntries.includes(name)
+                            && IGNORED.stream().noneMatch(name::startsWith))
                     .limit(OWN_FILES.size() + 1L)
                     .toList();
         } catch (NoSuchFileException e) {

@@ -67,7 +67,18 @@ class DiskSetTest {
 
     @Test
     void aNewFileSystemAndAMissingDirectoryAreEmpty() throws Exception {
-        for (String name : List.of("lost+found", ".snapshot", ".zfs")) {
+        for (String name : List.of(
+                "lost+found",
+                ".snapshot",
+                ".zfs",
+                "@eaDir",
+                "#recycle",
+                "@Recycle",
+                ".@__thumb",
+                ".DS_Store",
+                ".Trash-1000",
+                "aquota.user",
+                "$RECYCLE.BIN")) {
             Files.createDirectories(temp.resolve("a").resolve(name));
         }
         DiskSet disks = DiskSet.examine(List.of(temp.resolve("a"), temp.resolve("b")));

@@ -14,7 +14,9 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Mounts a separate small file system on a daemon's directory. A file occupies some of the space until the test frees
@@ -43,12 +45,19 @@ final class SmallDisk implements AutoCloseable {
     }
 
     static SmallDisk mount(Path temp, Path store, int mebibytes) throws IOException {
+        return mount(temp, store, mebibytes, "e2fsprogs", List.of("mkfs.ext4", "-F", "-m", "0"));
+    }
+
+    /** @param mkfs a program of the Debian package {@code tools}, and its options */
+    static SmallDisk mount(Path temp, Path store, int mebibytes, String tools, List<String> mkfs) throws IOException {
         Prerequisites.root();
-        Prerequisites.installed("e2fsprogs", "mkfs.ext4");
+        Prerequisites.installed(tools, mkfs.getFirst());
         Path image = temp.resolve("image");
         Path aside = temp.resolve("aside");
         SHELL.run("truncate", "-s", mebibytes + "M", image.toString()).ok();
-        SHELL.run("mkfs.ext4", "-q", "-F", "-m", "0", image.toString()).ok();
+        SHELL.run(Stream.concat(mkfs.stream(), Stream.of("-q", image.toString()))
+                        .toArray(String[]::new))
+                .ok();
         Files.createDirectories(aside);
         Shell.Result mount = SHELL.run("mount", "-o", "loop", image.toString(), aside.toString());
         Prerequisites.check(

@@ -4,6 +4,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -65,6 +66,9 @@ public final class DirectIoBlockFile implements BlockFile {
         Set<OpenOption> options = isWritable
                 ? Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE)
                 : Set.of(StandardOpenOption.READ);
+        if (isWritable && Files.isRegularFile(path) && Files.size(path) == 0) {
+            LinuxFile.disableCopyOnWrite(path);
+        }
         return new DirectIoBlockFile(path, openDirect(path, options), options, start);
     }
 

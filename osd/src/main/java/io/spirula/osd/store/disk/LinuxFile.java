@@ -1,5 +1,6 @@
 package io.spirula.osd.store.disk;
 
+import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.io.Closeable;
@@ -36,6 +37,11 @@ public final class LinuxFile implements AutoCloseable {
     private static final int FALLOC_FL_PUNCH_HOLE_KEEP_SIZE = 3;
     private static final int POSIX_FADV_RANDOM = 1;
     private static final int RWF_NOWAIT = 8;
+    private static final long SYS_IOCTL = LinuxCalls.IS_ARM ? 29 : 16;
+    private static final long FS_IOC_GETFLAGS = 0x80086601L;
+    private static final long FS_IOC_SETFLAGS = 0x40086602L;
+    private static final int FS_NOCOW_FL = 0x00800000;
+    private static final int FS_COMPR_FL = 4;
     private static final int RUSAGE_THREAD = 1;
 
     /** The number of longs in a struct rusage, and the index of its field ru_inblock. */
@@ -94,6 +100,22 @@ public final class LinuxFile implements AutoCloseable {
             return descriptor < 0 ? null : () -> LinuxCalls.close(descriptor);
         } catch (Throwable e) {
             throw LinuxCalls.impossible(e);
+        }
+    }
+
+    /**
+     * Makes btrfs overwrite an empty file in place, as {@code chattr +C} does. Otherwise it would keep each old extent
+     * until all of it is overwritten. Other file systems have no such attribute.
+     */
+    public static void disableCopyOnWrite(Path file) {
+        try (LinuxFile opened = open(file, true);
+                Arena arena = Arena.ofConfined()) {
+            MemorySegment flags = arena.allocate(JAVA_LONG);
+            if (opened != null
+                    && LinuxCalls.syscall(SYS_IOCTL, opened.descriptor, FS_IOC_GETFLAGS, flags.address(), 0) == 0) {
+                flags.set(JAVA_INT, 0, flags.get(JAVA_INT, 0) & ~FS_COMPR_FL | FS_NOCOW_FL);
+                long _ = LinuxCalls.syscall(SYS_IOCTL, opened.descriptor, FS_IOC_SETFLAGS, flags.address(), 0);
+            }
         }
     }
 

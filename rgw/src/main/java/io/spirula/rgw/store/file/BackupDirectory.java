@@ -1,6 +1,7 @@
 package io.spirula.rgw.store.file;
 
 import io.spirula.common.store.DirectoryFsync;
+import io.spirula.common.store.FileSystemEntries;
 import io.spirula.common.store.repair.DatabaseDirectories;
 import io.spirula.rgw.store.StoreException;
 import java.io.IOException;
@@ -78,10 +79,12 @@ record BackupDirectory(Path path) {
      */
     void requireUsable() throws IOException {
         if (storeId() == null) {
-            Set<String> harmless = Set.of("lost+found", FileStore.LOCK, MARK + ".tmp");
+            Set<String> harmless = Set.of(FileStore.LOCK, MARK + ".tmp");
             try (Stream<Path> entries = Files.list(path)) {
                 if (entries.map(entry -> entry.getFileName().toString())
-                        .anyMatch(name -> !name.startsWith(".") && !harmless.contains(name))) {
+                        .anyMatch(name -> !name.startsWith(".")
+                                && !harmless.contains(name)
+                                && !FileSystemEntries.includes(name))) {
                     throw new StoreException(
                             "'" + path + "' is not empty, and has no backup: choose an empty directory");
                 }

@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.store.DirectoryFsync;
+import io.spirula.common.store.FileSystemEntries;
 import io.spirula.common.store.InlineReadPolicy;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.CacheInvalidationChannel;
@@ -43,8 +44,8 @@ public final class FileStore implements GatewayStore {
     static final String NEW_FILES = "new";
     static final String LOCK = "lock";
 
-    /** The names that a new file system, or an interrupted creation of the store, leaves in the directory. */
-    private static final Set<String> BEFORE_CREATION = Set.of("lost+found", "db", "synced", LOCK);
+    /** The names that an interrupted creation of the store leaves in the directory. */
+    private static final Set<String> BEFORE_CREATION = Set.of("db", "synced", LOCK);
 
     /** The permissions of the store's directories, which contain the users' secret keys and objects. */
     static final FileAttribute<?> OWNER_ONLY =
@@ -241,7 +242,7 @@ public final class FileStore implements GatewayStore {
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
             for (Path entry : entries) {
                 String name = entry.getFileName().toString();
-                if (!name.startsWith(".") && !BEFORE_CREATION.contains(name)) {
+                if (!name.startsWith(".") && !BEFORE_CREATION.contains(name) && !FileSystemEntries.includes(name)) {
                     throw new StoreException("the directory '" + directory + "' has no store and is not empty (it has '"
                             + name + "'): choose an empty directory, and upload existing files with an S3 client");
                 }
