@@ -24,6 +24,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -190,10 +191,13 @@ final class ServerReport {
     }
 
     private static Stream<String> sharedDevices(ClusterState state, String host) {
+        Map<Integer, String> devices = KnownDisk.devices(state.disks());
         return state.disks().stream()
                 .filter(disk -> disk.host().equals(host) && state.map().isUp(disk.osd()))
                 .collect(Collectors.groupingBy(
-                        KnownDisk::device, TreeMap::new, Collectors.mapping(KnownDisk::path, Collectors.toList())))
+                        disk -> devices.getOrDefault(disk.osd(), ""),
+                        TreeMap::new,
+                        Collectors.mapping(KnownDisk::path, Collectors.toList())))
                 .values()
                 .stream()
                 .filter(paths -> paths.size() > 1)

@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import java.util.regex.Pattern;
@@ -235,7 +236,13 @@ public record LayoutPlan(ClusterState state, Layout layout, String pool) {
         } else if (!HostWeights.of(state).isComplete()) {
             lines.add(layout + ", which the manager keeps while disks are missing");
         } else if (best.layout().equals(layout)) {
-            lines.add(layout + ", chosen because " + best.reason());
+            boolean areIndependent =
+                    Set.copyOf(KnownDisk.devices(state.disks()).values()).size()
+                            == state.disks().size();
+            lines.add(layout
+                    + (areIndependent
+                            ? ", chosen because " + best.reason()
+                            : ", chosen as if each directory had a drive of its own"));
         } else if (isImprovement(state, best, 0)) {
             lines.add(layout + "; the manager changes to " + best.layout()
                     + " when the disks have settled, if the data fits");
