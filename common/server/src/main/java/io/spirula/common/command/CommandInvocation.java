@@ -92,12 +92,15 @@ public record CommandInvocation(
         if (text.strip().startsWith("[")) {
             throw new CommandException(Errno.EINVAL, "not JSON object " + shown(text));
         }
+        int length;
         try (JsonParser json = Jackson.factory().createParser(text)) {
             arguments = object(json); // Like Ceph, this ignores text after the object. Ceph's rbd sends some.
+            length = (int) json.currentLocation().getCharOffset();
         } catch (IOException e) {
             throw new CommandException(Errno.EINVAL, "unparseable JSON " + shown(text));
         }
-        if (!isText(arguments)) {
+        // The arguments lack the earlier values of a repeated name, and the text hides what it escapes.
+        if (!EscapedUtf8.isText(text.substring(0, length)) || !isText(arguments)) {
             throw new CommandException(Errno.EINVAL, "invalid UTF-8 in command " + shown(text));
         }
         if (!(arguments.get("prefix") instanceof String prefix)) {

@@ -36,6 +36,7 @@ class MalformedCommandTest {
             "{\"prefix\":\"osd du",
             "{prefix:\"osd dump\"}",
             "{'prefix':'osd dump'}",
+            "{\"prefix\":\"fsid\",\"format\":\"\udcff\",\"format\":\"json\"}",
             "{}",
             "{\"format\":\"json\"}",
             "{\"prefix\":\"\"}",
