@@ -169,17 +169,28 @@ public final class BackgroundMover {
         if (map.poolId(S3Pools.HANDOFF) < 0 || ids.clock().nanoTime() - listedNanos < rest.toNanos()) {
             return CompletableFuture.allOf();
         }
-        return run(() -> owns(RETURN) && arePoolsWritable(), context -> {
-            listedEpoch = map.epoch();
-            MigrationPlan plan = new MigrationPlan(storage.pools().placement(), "");
-            HandoffScan scan = new HandoffScan(context, plan);
-            return new MoveRunner(context, 0).pass(plan, scan::run).whenComplete((outcomes, error) -> {
-                listedNanos = ids.clock().nanoTime();
-                rest = error == null && outcomes.moved + outcomes.changed > 0
-                        ? PERIOD
-                        : Collections.min(List.of(LONGEST_REST, rest.multipliedBy(scan.listed() > 0 ? 2 : 8)));
-            });
-        });
+        return run(
+                () -> owns(RETURN)
+                        && isWritable(S3Pools.INDEX)
+                        && !storage.pools().isHandingOff(),
+                context -> {
+                    listedEpoch = map.epoch();
+                    MigrationPlan plan = new MigrationPlan(storage.pools().placement(), "");
+                    HandoffScan scan = new HandoffScan(context, plan);
+                    return new MoveRunner(context, 0)
+                            .pass(
+                                    plan,
+                                    visitor -> scan.run(moves -> visitor.apply(moves.stream()
+                                            .filter(move -> isWritable(move.pool()))
+                                            .toList())))
+                            .whenComplete((outcomes, error) -> {
+                                listedNanos = ids.clock().nanoTime();
+                                rest = error == null && outcomes.moved + outcomes.changed > 0
+                                        ? PERIOD
+                                        : Collections.min(
+                                                List.of(LONGEST_REST, rest.multipliedBy(scan.listed() > 0 ? 2 : 8)));
+                            });
+                });
     }
 
     private boolean arePoolsWritable() {
@@ -190,8 +201,11 @@ public final class BackgroundMover {
                         placement.pools().values(),
                         plan.sources())
                 .flatMap(Collection::stream)
-                .allMatch(pool -> store.osdMap().poolId(pool) < 0
-                        || store.availability(pool).isWritable());
+                .allMatch(this::isWritable);
+    }
+
+    private boolean isWritable(String pool) {
+        return store.osdMap().poolId(pool) < 0 || store.availability(pool).isWritable();
     }
 
     /** Runs a task while a condition holds. */

@@ -14,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +38,9 @@ final class MoveRunner {
         long moved;
         long changed;
         long damaged;
+
+        /** The first move for which no room has become free. The pass then runs only those that fit at once. */
+        private @Nullable PendingMove unfit;
     }
 
     private final MigrationContext context;
@@ -72,13 +76,17 @@ final class MoveRunner {
                     Queue<PendingMove> left = new ArrayDeque<>(moves);
                     return AsyncLoop.whileTrue(() -> left.isEmpty()
                             ? completedFuture(false)
-                            : admit(plan, left)
+                            : admit(plan, left, outcomes)
                                     .thenCompose(batch -> run(batch, outcomes))
                                     .thenApply(x -> true));
                 })
                 .thenApply(x -> {
                     if (outcomes.moved > 0) {
                         report();
+                    }
+                    if (outcomes.unfit != null) {
+                        throw new StoreException.Full("the pool '" + outcomes.unfit.pool() + "' has no room for "
+                                + outcomes.unfit.name() + ": add disks, or delete data");
                     }
                     return outcomes;
                 });
@@ -89,7 +97,7 @@ final class MoveRunner {
         Queue<PendingMove> left = new ArrayDeque<>(moves);
         return AsyncLoop.whileTrue(() -> {
             context.pace().requireGoingOn();
-            if (!context.pace().hasClients()) {
+            if (left.isEmpty() || !context.pace().hasClients()) {
                 List<PendingMove> some = Stream.generate(left::poll)
                         .limit(Math.min(left.size(), 4 * PARALLEL))
                         .toList();
@@ -104,35 +112,36 @@ final class MoveRunner {
         });
     }
 
-    /** Takes as many moves as have room. Waits for the collection of moved data until the first one has. */
-    private CompletableFuture<List<PendingMove>> admit(MigrationPlan plan, Queue<PendingMove> left) {
+    /** Takes the moves that have room. Waits for the collection of moved data until one has. */
+    private CompletableFuture<List<PendingMove>> admit(MigrationPlan plan, Queue<PendingMove> left, Outcomes outcomes) {
         List<PendingMove> batch = new ArrayList<>();
-        PendingMove first = left.element();
         return context.await(
                         context.storage().garbageDelay().plus(RELEASE),
                         () -> space(plan).thenCompose(free -> {
-                            while (!left.isEmpty()
-                                    && left.element().bytes()
-                                            <= free.room(left.element().pool())) {
-                                PendingMove move = left.remove();
-                                free.add(move.pool(), move.bytes());
-                                recentBytes.merge(move.pool(), move.bytes(), Long::sum);
-                                batch.add(move);
-                            }
-                            return batch.isEmpty()
+                            left.removeIf(move -> reserve(free, move) && batch.add(move));
+                            return batch.isEmpty() && outcomes.unfit == null
                                     ? context.storage()
                                             .garbageCollector()
                                             .collect(false)
                                             .thenApply(x -> "the space of moved data")
                                     : completedFuture("");
                         }))
-                .thenApply(hasRoom -> {
-                    if (!hasRoom) {
-                        throw new StoreException.Full("the pool '" + first.pool() + "' has no room for " + first.name()
-                                + ": add disks, or delete data");
+                .thenApply(x -> {
+                    if (batch.isEmpty()) {
+                        outcomes.unfit = Objects.requireNonNullElse(outcomes.unfit, left.element());
+                        left.clear();
                     }
                     return batch;
                 });
+    }
+
+    private boolean reserve(ClusterSpace free, PendingMove move) {
+        if (move.bytes() > free.room(move.pool())) {
+            return false;
+        }
+        free.add(move.pool(), move.bytes());
+        recentBytes.merge(move.pool(), move.bytes(), Long::sum);
+        return true;
     }
 
     private CompletableFuture<ClusterSpace> space(MigrationPlan plan) {

@@ -311,7 +311,7 @@ public final class BucketObjects {
      * @throws StoreException.Full if the bucket's index or the storage class is full
      */
     void requireSpace(String storageClass) {
-        store.driver().requireSpace(bucket.table(), store.placeForWrites(storageClass));
+        store.driver().requireSpace(bucket.table(), store.placement().place(storageClass));
     }
 
     BlobWriter writer(Bytes key, String storageClass, ByteSource body, @Nullable ChunkCipher cipher) {

@@ -20,4 +20,9 @@ public final class FileSystemEntries {
     public static boolean includes(String name) {
         return NAMES.matcher(name).matches();
     }
+
+    /** Returns whether an entry is one of these or hidden, so that it is no file which a user expects to be served. */
+    public static boolean isIncidental(String name) {
+        return name.startsWith(".") || includes(name);
+    }
 }

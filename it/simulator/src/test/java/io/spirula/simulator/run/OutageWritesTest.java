@@ -17,6 +17,7 @@ import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.BucketCheck;
 import io.spirula.rgw.daemon.ClusterProbe;
 import io.spirula.rgw.journal.PoolJournal;
+import io.spirula.rgw.migration.PoolMigration;
 import io.spirula.rgw.packer.PackMaintenance;
 import io.spirula.rgw.storage.Bucket;
 import io.spirula.rgw.storage.GatewayStorageLayer;
@@ -37,6 +38,7 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -497,6 +499,54 @@ class OutageWritesTest {
         command("osd pool set-quota", "pool", S3Pools.DATA, "field", "max_bytes", "val", "0");
         awaitPacks();
         emptyHandoffPool();
+        assertAllReadable();
+    }
+
+    @Test
+    void anObjectWithoutRoomHoldsNoOtherBack() {
+        start(3);
+        stop(1);
+        put("/main/huge", 8 << 20);
+        IntStream.range(0, 8).forEach(i -> put("/main/large" + i, LARGE));
+        restart(1);
+        var usage = cluster.osds().getFirst().usage();
+        command(
+                "osd set-full-ratio",
+                "ratio",
+                1.03 - (double) (usage.availableBytes() - (1 << 20)) / usage.totalBytes());
+        simulation.runFor(Duration.ofSeconds(10));
+        assertThat(failureOf(gateway.newMover(() -> false).emptyHandoffPool())).hasMessageContaining("main/huge");
+        assertThat(names(S3Pools.DATA))
+                .filteredOn(name -> !PoolJournal.isPart(name))
+                .hasSize(8);
+        assertAllReadable();
+    }
+
+    @Test
+    void aStorageClassWithoutWritesHoldsNoOtherBack() {
+        start(3);
+        command("osd pool create", "pool", "cold", "pg_num", 1);
+        command("osd pool application enable", "pool", "cold", "app", "rgw");
+        await(await(PoolMigration.plan(
+                        layer().metadata(),
+                        layer().storage(),
+                        layer().ids(),
+                        layer().background(),
+                        "GLACIER",
+                        "cold",
+                        _ -> {}))
+                .run(Duration.ZERO));
+        stop(1);
+        put("/main/warm", LARGE);
+        restart(1);
+        command("osd pool set", "pool", "cold", "var", "size", "val", "7");
+        command("osd pool set", "pool", "cold", "var", "min_size", "val", "7");
+        simulation.runFor(Duration.ofSeconds(10));
+        put("/main/cold", LARGE, "x-amz-storage-class", "GLACIER");
+        await(gateway.newMover(() -> false).emptyHandoffPool());
+        assertThat(names(S3Pools.DATA))
+                .filteredOn(name -> !PoolJournal.isPart(name))
+                .hasSize(1);
         assertAllReadable();
     }
 }

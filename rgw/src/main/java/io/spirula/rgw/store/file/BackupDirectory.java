@@ -82,9 +82,7 @@ record BackupDirectory(Path path) {
             Set<String> harmless = Set.of(FileStore.LOCK, MARK + ".tmp");
             try (Stream<Path> entries = Files.list(path)) {
                 if (entries.map(entry -> entry.getFileName().toString())
-                        .anyMatch(name -> !name.startsWith(".")
-                                && !harmless.contains(name)
-                                && !FileSystemEntries.includes(name))) {
+                        .anyMatch(name -> !harmless.contains(name) && !FileSystemEntries.isIncidental(name))) {
                     throw new StoreException(
                             "'" + path + "' is not empty, and has no backup: choose an empty directory");
                 }

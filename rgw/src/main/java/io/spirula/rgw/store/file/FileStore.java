@@ -242,7 +242,7 @@ public final class FileStore implements GatewayStore {
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
             for (Path entry : entries) {
                 String name = entry.getFileName().toString();
-                if (!name.startsWith(".") && !BEFORE_CREATION.contains(name) && !FileSystemEntries.includes(name)) {
+                if (!BEFORE_CREATION.contains(name) && !FileSystemEntries.isIncidental(name)) {
                     throw new StoreException("the directory '" + directory + "' has no store and is not empty (it has '"
                             + name + "'): choose an empty directory, and upload existing files with an S3 client");
                 }

@@ -303,7 +303,8 @@ public final class RadosStore implements GatewayStore {
     @Override
     public void requireSpace(String table, String place) {
         OsdMap map = osdMap.get();
-        for (String name : List.of(GatewayPools.ofTable(table), GatewayPools.ofPlace(place))) {
+        String own = GatewayPools.ofPlace(place); // Its quota also holds for the data that is handed off.
+        for (String name : List.of(GatewayPools.ofTable(table), own, availability.forWrites(own))) {
             PgPool pool = map.pool(map.poolId(name));
             if (pool != null && pool.has(PoolFlag.FULL)) {
                 throw new StoreException.Full("the pool '" + name + "' is full");
