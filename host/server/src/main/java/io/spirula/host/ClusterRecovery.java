@@ -14,6 +14,7 @@ import io.spirula.host.disk.DiskDirectory;
 import io.spirula.host.disk.DiskSet;
 import io.spirula.host.disk.Membership;
 import io.spirula.host.disk.RecoveryNotes;
+import io.spirula.librados.RadosException;
 import io.spirula.mgr.plan.ClusterCommand;
 import io.spirula.mgr.plan.PgSummary;
 import io.spirula.mgr.plan.RecoveryPlan;
@@ -183,28 +184,36 @@ public final class ClusterRecovery {
                 continue;
             }
             if (lost == null) {
-                lost = lostOsds(cluster.state().map());
+                lost = lostOsds(cluster.state().map(), host);
                 out.println("Going on without the OSDs " + lost + ".");
             }
-            List<PgSummary> pgs =
-                    Futures.await(PgSummary.read(cluster.admin().rados().async()));
-            List<PgSummary> inactive = pgs.stream().filter(pg -> !pg.isActive()).toList();
-            if (!pgs.isEmpty() && inactive.isEmpty()) {
-                requireNoUnfound(cluster.admin());
-                return;
+            try {
+                List<PgSummary> pgs =
+                        Futures.await(PgSummary.read(cluster.admin().rados().async()));
+                List<PgSummary> inactive = pgs.stream()
+                        .filter(pg -> !RecoveryPlan.serves(cluster.state().map(), pg))
+                        .toList();
+                if (!pgs.isEmpty() && inactive.isEmpty()) {
+                    requireNoUnfound(cluster.admin());
+                    return;
+                }
+                Futures.await(RecoveryPlan.next(cluster.admin().rados().async(), cluster.state(), lost, pgs))
+                        .forEach(cluster.admin()::change);
+                waiting = inactive.size() + " PGs may need the absent disks, such as "
+                        + inactive.stream().limit(MOST_NAMED).map(PgSummary::id).toList();
+            } catch (RadosException e) { // Each monitor that is added meanwhile restarts the manager.
+                waiting = String.valueOf(e.getMessage());
             }
-            Futures.await(RecoveryPlan.next(cluster.admin().rados().async(), cluster.state(), lost, pgs))
-                    .forEach(cluster.admin()::change);
-            waiting = inactive.size() + " PGs may need the absent disks, such as "
-                    + inactive.stream().limit(MOST_NAMED).map(PgSummary::id).toList();
         }
         throw new ConfigException(
                 waiting + ": start the server, bring back any disk that still works, and see 'ceph health detail'");
     }
 
-    private static List<Integer> lostOsds(OsdMap map) {
+    /** On a machine with another address, the map still has the former addresses of its own OSDs. */
+    private static List<Integer> lostOsds(OsdMap map, RunningHost host) {
         return IntStream.range(0, map.maxOsd())
                 .filter(osd -> map.exists(osd)
+                        && !host.runs(osd)
                         && !(map.isUp(osd)
                                 && HostNetwork.answers(map.osd(osd).client().front())))
                 .boxed()

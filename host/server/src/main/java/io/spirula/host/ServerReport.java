@@ -191,7 +191,7 @@ final class ServerReport {
     }
 
     private static Stream<String> sharedDevices(ClusterState state, String host) {
-        Map<Integer, String> devices = KnownDisk.devices(state.disks());
+        Map<Integer, String> devices = state.devices();
         return state.disks().stream()
                 .filter(disk -> disk.host().equals(host) && state.map().isUp(disk.osd()))
                 .collect(Collectors.groupingBy(

@@ -45,6 +45,7 @@ public final class ClusterState {
     private final Map<Long, Integer> actingSizes;
     private final long rawBytes;
     private volatile @Nullable List<KnownDisk> disks;
+    private volatile @Nullable Map<Integer, String> devices;
     private volatile @Nullable SortedMap<String, HostRecord> hosts;
 
     public ClusterState(
@@ -197,6 +198,16 @@ public final class ClusterState {
                     .filter(disk -> isDestroyed(disk.osd()) || hasOsd(disk.osd(), disk.uuid()))
                     .toList();
             disks = all;
+        }
+        return all;
+    }
+
+    /** Returns a name for the OSD of each of {@link #disks}, which those share that may fail together. */
+    public Map<Integer, String> devices() {
+        Map<Integer, String> all = devices;
+        if (all == null) {
+            all = Map.copyOf(KnownDisk.devices(disks()));
+            devices = all;
         }
         return all;
     }

@@ -46,7 +46,7 @@ public record FaultTolerance(int serving, int reading, int keeping) {
     }
 
     private static Function<Integer, String> devices(ClusterState state) {
-        Map<Integer, String> known = KnownDisk.devices(state.disks());
+        Map<Integer, String> known = state.devices();
         return osd -> known.getOrDefault(osd, "osd." + osd);
     }
 

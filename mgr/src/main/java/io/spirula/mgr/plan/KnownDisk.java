@@ -38,7 +38,7 @@ public record KnownDisk(int osd, Uuid uuid, String host, String device, String p
     }
 
     /** Returns a name for each OSD, which those share that are connected by common drives, and so may fail together. */
-    public static Map<Integer, String> devices(List<KnownDisk> disks) {
+    static Map<Integer, String> devices(List<KnownDisk> disks) {
         Map<String, SortedSet<String>> connected = new HashMap<>();
         for (KnownDisk disk : disks) {
             SortedSet<String> all = new TreeSet<>(disk.drives());

@@ -138,7 +138,7 @@ public record LayoutPlan(ClusterState state, Layout layout, String pool) {
      * @param storedBytes the size of the S3 data
      */
     public static Optional<LayoutChoice> improvement(ClusterState state, long storedBytes) {
-        return isManaged(state)
+        return isManaged(state) && HostWeights.of(state).isComplete()
                 ? Optional.of(LayoutChoice.of(state)).filter(best -> isImprovement(state, best, storedBytes))
                 : Optional.empty();
     }
@@ -237,8 +237,7 @@ public record LayoutPlan(ClusterState state, Layout layout, String pool) {
             lines.add(layout + ", which the manager keeps while disks are missing");
         } else if (best.layout().equals(layout)) {
             boolean areIndependent =
-                    Set.copyOf(KnownDisk.devices(state.disks()).values()).size()
-                            == state.disks().size();
+                    Set.copyOf(state.devices().values()).size() == state.disks().size();
             lines.add(layout
                     + (areIndependent
                             ? ", chosen because " + best.reason()

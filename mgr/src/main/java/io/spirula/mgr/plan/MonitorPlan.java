@@ -95,7 +95,7 @@ public record MonitorPlan(ClusterState state, List<String> wanted) {
     private static Stream<Site> sites(ClusterState state) {
         Predicate<String> serves = host -> state.host(host).state() == HostRecord.State.SERVING;
         boolean hasLayout = PoolPlan.layout(state).isPresent();
-        Map<Integer, String> devices = KnownDisk.devices(state.disks());
+        Map<Integer, String> devices = state.devices();
         Stream<Site> disks = state.disks().stream()
                 .filter(disk -> hasLayout && !disk.isAttached() && serves.test(disk.host()))
                 .filter(disk -> !state.isDestroyed(disk.osd()) && !RetiredDisk.isRetired(state, disk))

@@ -22,7 +22,17 @@ import java.util.stream.Stream;
 public final class RecoveryPlan {
     private RecoveryPlan() {}
 
-    /** Returns the commands that are due until all PGs are active. None gives an acknowledged write up. */
+    /**
+     * Returns whether a PG needs no help. One of S3 data only has to serve reads, as the handoff pool takes its writes.
+     */
+    public static boolean serves(OsdMap map, PgSummary pg) {
+        return pg.isActive()
+                || pg.states().contains("peered")
+                        && !pg.states().contains("stale")
+                        && S3Pools.hasHandoff(map, pg.id().pool());
+    }
+
+    /** Returns the commands that are due until all PGs serve. None gives an acknowledged write up. */
     public static CompletableFuture<List<ClusterCommand>> next(
             AsyncRados rados, ClusterState state, List<Integer> lost, List<PgSummary> pgs) {
         OsdMap map = state.map();
@@ -36,7 +46,7 @@ public final class RecoveryPlan {
                 .toList();
         boolean arePeering = pgs.stream().anyMatch(pg -> !Collections.disjoint(pg.acting(), lost))
                 || unpeered.stream().anyMatch(pg -> Collections.disjoint(pg.states(), Set.of("down", "incomplete")));
-        if (arePeering || pgs.stream().allMatch(PgSummary::isActive)) {
+        if (arePeering || pgs.stream().allMatch(pg -> serves(map, pg))) {
             return CompletableFuture.completedFuture(List.of());
         }
         List<Integer> awaited = lost.stream()
@@ -108,7 +118,7 @@ public final class RecoveryPlan {
                     .min()
                     .orElse(0);
             int minSize = Math.max(fewest, PoolPlan.needed(map, pool));
-            if (minSize < pool.minSize()) {
+            if (minSize < pool.minSize() && !S3Pools.hasHandoff(map, id)) {
                 if (!state.records().containsKey(PoolPlan.MIN_SIZE + id)) {
                     commands.add(ClusterCommand.putRecord(PoolPlan.MIN_SIZE + id, pool.minSize()));
                 }

@@ -7,10 +7,14 @@ import io.spirula.common.deployment.ServerDefaults;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.it.support.Tier;
 import io.spirula.librados.AsyncIoCtx;
+import io.spirula.librados.AsyncRados;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.ObjectCursor;
 import io.spirula.librados.Rados;
 import io.spirula.mgr.plan.ClusterCommand;
+import io.spirula.mgr.plan.ClusterState;
+import io.spirula.mgr.plan.PgSummary;
+import io.spirula.mgr.plan.RecoveryPlan;
 import io.spirula.simulator.SimCluster;
 import io.spirula.simulator.SimHost;
 import io.spirula.simulator.SimOsd;
@@ -126,6 +130,40 @@ class AbsentMachineTest {
         await(gateway.gateway().storage().garbageCollector().collect(true));
         assertThat(objectsOf(S3Pools.HANDOFF)).isEmpty();
         assertThat(send(gateway, "GET", "/main/new", Bytes.EMPTY).body()).isEqualTo(DATA);
+    }
+
+    @Test
+    void aRecoveryAcceptsNoWriteWithoutAShardToSpare() {
+        SimGateway gateway = prepare();
+        osdsOf(1).forEach(SimOsd::crash);
+        AsyncRados admin = operator.async();
+        for (int round = 0; round < 5; round++) {
+            simulation.runFor(Duration.ofSeconds(10));
+            ClusterState state = await(ClusterState.read(admin));
+            await(RecoveryPlan.next(admin, state, List.of(1, 4), await(PgSummary.read(admin))))
+                    .forEach(command -> await(admin.monCommand(command.json())).orThrow());
+        }
+        assertThat(await(PgSummary.read(admin))).allMatch(pg -> RecoveryPlan.serves(cluster.osdMap(), pg));
+        assertThat(send(gateway, "GET", "/main/old", Bytes.EMPTY).body()).isEqualTo(DATA);
+        assertThat(send(gateway, "PUT", "/main/new", DATA).status()).isEqualTo(200);
+        assertThat(objectsOf(S3Pools.HANDOFF)).isNotEmpty();
+        assertThat(cluster.osdMap().pools().values()).noneMatch(pool -> pool.isErasure() && pool.minSize() < 5);
+    }
+
+    @Test
+    void theHandoffPoolIsNoWayAroundAQuota() {
+        SimGateway gateway = prepare();
+        await(operator.async()
+                        .monCommand(ClusterCommand.of(
+                                        "osd pool set-quota", "pool", S3Pools.DATA, "field", "max_bytes", "val", "1")
+                                .json()))
+                .orThrow();
+        simulation.runFor(Duration.ofSeconds(30));
+        assertThat(send(gateway, "PUT", "/main/new", DATA).status()).isEqualTo(403);
+        osdsOf(1).forEach(SimOsd::crash);
+        simulation.runFor(Duration.ofSeconds(10));
+        assertThat(send(gateway, "PUT", "/main/new", DATA).status()).isEqualTo(403);
+        assertThat(send(gateway, "DELETE", "/main/old", Bytes.EMPTY).status()).isEqualTo(204);
     }
 
     @Test

@@ -576,6 +576,14 @@ class ServerPlansTest {
     @Test
     void halfOfTheDisksKnowEveryDecisionAndEveryWrite() {
         Site site = new Site(4, 4, 1, CODE, 0, 1, 2, 3);
+        site.run(ClusterCommand.of( // The checked clients are no gateways, which could write to the handoff pool.
+                "osd pool application enable",
+                "pool",
+                GatewayPools.DATA,
+                "app",
+                "rados",
+                "yes_i_really_mean_it",
+                true));
         List<SimMonitor> monitors = site.cluster.monitors();
         monitors.getFirst().crash(); // It would lead after the recovery, with an outdated store.
         site.run(ClusterCommand.putRecord("late", true));
