@@ -59,7 +59,7 @@ public final class ReadOnlySettler {
 
     private void record(EVersion version, Runnable durable) {
         Transaction transaction = new Transaction().follow(storage.collection());
-        pg.members().settled(version, transaction);
+        pg.members().shown(version, transaction);
         storage.store().submit(transaction, tasks.inThisInterval(durable));
     }
 

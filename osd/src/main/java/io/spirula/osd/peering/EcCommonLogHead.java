@@ -7,6 +7,7 @@ import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.EVersion;
 import io.spirula.osd.layout.RedundancyScheme;
 import io.spirula.osd.pglog.EcPartialWrites;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -94,6 +95,45 @@ record EcCommonLogHead(
                 goneBack,
                 reached.keySet(),
                 doubtful.compareTo(head) > 0);
+    }
+
+    /**
+     * Returns the infos without the settled versions that too few shards have reached. A read-only PG may have noted
+     * such a version on only some members, and then has shown it to nobody. Others without that note may have peered
+     * since, and undone the write. The note stays if the write may have been acknowledged, and undoing it is no help.
+     *
+     * @param unheard a shard for each position that has not answered, and may have every write
+     */
+    static SortedMap<PgShard, PgInfo> withoutUnfinishedSettling(
+            SortedMap<PgShard, PgInfo> candidates,
+            PgLogSlice log,
+            RedundancyScheme redundancy,
+            Set<PgShard> restarted,
+            List<PgShard> unheard) {
+        SortedMap<PgShard, PgInfo> result = new TreeMap<>(candidates);
+        result.replaceAll((_, noted) -> {
+            List<PgShard> mayHave = new ArrayList<>(unheard);
+            List<PgShard> withoutNote = new ArrayList<>();
+            boolean isUnacknowledged = false;
+            for (Map.Entry<PgShard, PgInfo> e : candidates.entrySet()) {
+                EVersion lacked = EcPartialWrites.firstLacked(
+                        log.entries().stream(),
+                        e.getValue().lastUpdate(),
+                        e.getKey().shard());
+                if (lacked.compareTo(noted.settled()) > 0) {
+                    mayHave.add(e.getKey());
+                } else {
+                    isUnacknowledged |= !restarted.contains(e.getKey());
+                }
+                if (e.getValue().settled().compareTo(noted.settled()) < 0) {
+                    withoutNote.add(e.getKey());
+                }
+            }
+            return !redundancy.isRecoverable(mayHave) && (isUnacknowledged || redundancy.isRecoverable(withoutNote))
+                    ? noted.toBuilder().settled(EVersion.ZERO).build()
+                    : noted;
+        });
+        return result;
     }
 
     /**

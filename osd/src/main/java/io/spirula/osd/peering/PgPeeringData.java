@@ -540,13 +540,13 @@ final class PgPeeringData {
         return others;
     }
 
-    /** Returns the PG infos of this OSD and all known peers, each with its number of missing objects. */
+    /** Returns the PG infos of this OSD and all known peers as peering ranks them, with their missing objects. */
     SortedMap<PgShard, PgInfo> allInfos() {
         TreeMap<PgShard, PgInfo> all = new TreeMap<>(peerInfo);
         all.put(self, infoForPeer(PgInfoUpdates.withMissing(info, missing.size())));
         peerMissing.forEach((peer, theirs) ->
                 all.computeIfPresent(peer, (p, told) -> PgInfoUpdates.withMissing(told, theirs.size())));
-        return all;
+        return map.redundancy().isReplicated() ? all : UnfinishedActivation.hidden(all, past);
     }
 
     /** Chooses the acting set. Returns null if no OSD has all writes that may have been acknowledged. */
@@ -582,11 +582,16 @@ final class PgPeeringData {
         return !missing.isEmpty() || !participants.stream().map(this::missingAt).allMatch(MissingSet::isEmpty);
     }
 
-    /** Returns whether a member of a read-only interval since the last writable one may still be running unheard. */
-    boolean mayHaveReadOnlyPrimary() {
+    /** Returns the read-only intervals since the last writable one. */
+    Stream<PastIntervals.Interval> readOnlyIntervals() {
         return past.intervals().stream()
                 .filter(interval -> interval.isReadOnly()
-                        && interval.last() >= info.history().lastEpochStarted())
+                        && interval.last() >= info.history().lastEpochStarted());
+    }
+
+    /** Returns whether a member of such an interval may still be running unheard. */
+    boolean mayHaveReadOnlyPrimary() {
+        return readOnlyIntervals()
                 .flatMap(interval -> interval.acting().stream())
                 .anyMatch(member -> !map.isUp(member.osd()) && !map.isDead(member.osd()));
     }

@@ -394,6 +394,12 @@ public final class PgPeeringView {
         core.persist(transaction);
     }
 
+    /** Notes that a reader may see the writes up to a version. Their rollback records stay, as it may not get to. */
+    public void shown(EVersion version, Transaction transaction) {
+        core.log.rollbacks().settle(version);
+        core.persist(transaction);
+    }
+
     /** Adds the changes of the log and of its rollback records to a transaction. */
     public void persist(Transaction transaction) {
         core.persist(transaction);

@@ -1,5 +1,6 @@
 package io.spirula.osd.peering;
 
+import io.spirula.common.maps.UpActing;
 import io.spirula.common.message.pg.OsdPgLease;
 import io.spirula.common.message.pg.OsdPgLog;
 import io.spirula.common.pg.PastIntervals;
@@ -19,9 +20,11 @@ import io.spirula.osd.pglog.MissingSet;
 import io.spirula.osd.pglog.PgLogMerge;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -182,11 +185,11 @@ record PrimaryPeering(PgPeeringData core, PgActivation activation) {
             return null;
         }
         SortedMap<PgShard, PgInfo> infos = core.allInfos();
-        SortedMap<PgShard, PgInfo> candidates = ActingSetChoice.candidates(infos);
-        TreeMap<PgShard, PgInfo> restarted = new TreeMap<>(candidates);
+        TreeMap<PgShard, PgInfo> restarted = new TreeMap<>(ActingSetChoice.candidates(infos));
         restarted
                 .entrySet()
                 .removeIf(e -> core.map.upFrom(e.getKey().osd()) <= e.getValue().lastEpochStarted());
+        SortedMap<PgShard, PgInfo> candidates = candidates(prior, infos, log, restarted.keySet());
         EcCommonLogHead head =
                 EcCommonLogHead.of(candidates, authority, log, redundancy, restarted.keySet(), core.map.minSize());
         PriorSet absent = waitingForAll(prior).waitingForReplaced(core.map);
@@ -211,6 +214,20 @@ record PrimaryPeering(PgPeeringData core, PgActivation activation) {
         }
         core.mergeLog(head.info(), head.log());
         return null;
+    }
+
+    /** Returns the shards of the last active interval, with the infos from which the common head is chosen. */
+    private SortedMap<PgShard, PgInfo> candidates(
+            PriorSet prior, SortedMap<PgShard, PgInfo> infos, PgLogSlice log, Set<PgShard> restarted) {
+        SortedMap<PgShard, PgInfo> candidates = ActingSetChoice.candidates(infos);
+        if (core.readOnlyIntervals().findAny().isEmpty()) {
+            return candidates;
+        }
+        List<PgShard> unheard = IntStream.range(0, waitingForAll(prior).pgDown() ? core.map.size() : 0)
+                .filter(shard -> candidates.keySet().stream().noneMatch(member -> member.shard() == shard))
+                .mapToObj(shard -> new PgShard(UpActing.NONE, shard))
+                .toList();
+        return EcCommonLogHead.withoutUnfinishedSettling(candidates, log, core.map.redundancy(), restarted, unheard);
     }
 
     /** Handles the result of a probe of shards. Returns the next state. */

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Tests PGs with two coding shards, whose logs have the entries 11 to 20. */
@@ -40,6 +41,9 @@ class EcCommonLogHeadTest {
     private int minSize = 3;
     private long settled = TAIL;
     private int dataShards = 2;
+
+    /** The shards that are awaited after a read-only interval; null if there was no such interval. */
+    private @Nullable List<PgShard> unheard;
 
     private static EVersion v(long number) {
         return new EVersion(5, number);
@@ -83,7 +87,15 @@ class EcCommonLogHeadTest {
                     EcPartialWrites.skipping(entry, skipped.getOrDefault(n, new BitSet()), Bytes.EMPTY, Bytes.EMPTY));
         }
         PgLogSlice log = new PgLogSlice(newest.lastUpdate(), v(TAIL), entries, v(TAIL), v(TAIL), List.of());
-        return EcCommonLogHead.of(infos, newest, log, layout(), restarted, minSize);
+        return EcCommonLogHead.of(
+                unheard == null
+                        ? infos
+                        : EcCommonLogHead.withoutUnfinishedSettling(infos, log, layout(), restarted, unheard),
+                newest,
+                log,
+                layout(),
+                restarted,
+                minSize);
     }
 
     private long kept(long... heads) {
@@ -146,5 +158,19 @@ class EcCommonLogHeadTest {
         settled = 18;
         assertThat(of(18, 20).isCertain(infos, 0, layout())).isTrue();
         assertThat(of(17, 20).isCertain(infos, 0, layout())).isFalse();
+    }
+
+    @Test
+    void afterAReadOnlyIntervalASettledWriteIsUndoneOnlyIfNothingCanRestoreIt() {
+        settled = TAIL + 2;
+        long older = TAIL + 1;
+        unheard = List.of();
+        assertThat(kept(settled, older, older, older)).isEqualTo(older);
+        assertThat(kept(settled, settled, older, older)).isEqualTo(settled);
+        assertThat(kept(settled, older, 0, 0)).isEqualTo(older);
+        restarted.add(new PgShard(1, 1));
+        assertThat(kept(settled, older, 0, 0)).as("if a disk may have reverted").isEqualTo(settled);
+        unheard = List.of(new PgShard(3, 3));
+        assertThat(kept(settled, older, older, 0)).isEqualTo(settled);
     }
 }

@@ -1,5 +1,7 @@
 package io.spirula.simulator.nemesis;
 
+import io.spirula.common.maps.UpActing;
+import io.spirula.osd.peering.PeeringState;
 import io.spirula.simulator.SimHost;
 import io.spirula.simulator.SimMonitor;
 import io.spirula.simulator.SimNetwork;
@@ -18,6 +20,10 @@ final class MachineFaults {
     /** The time after which the others have noticed a silent machine, and have peered without it. */
     private static final Duration NOTICED = Duration.ofSeconds(18);
 
+    /** The time in which the OSDs of a machine boot. */
+    private static final Duration RETURN = Duration.ofSeconds(14);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
     private static final int BURSTS = 6;
 
     private record Machine(FaultContext context, int number, List<SimOsd> osds, SimMonitor monitor) {
@@ -87,8 +93,45 @@ final class MachineFaults {
     }
 
     /**
+     * Switches a machine off during writes. When it is back, another or the same one is cut off as soon as one of its
+     * OSDs activates a PG, so that the others go on read-only without knowing of that.
+     */
+    static void interruptActivation(FaultContext context, RandomGenerator random) {
+        Machine absent = any(context, random);
+        Machine victim = any(context, random);
+        Duration span = Duration.ofMillis(random.nextInt(2_000, 6_000));
+        Duration lasts = Duration.ofMillis(random.nextInt(8_000, 14_000));
+        List<SimHost> others = context.daemonHosts();
+        others.removeAll(victim.hosts());
+        SimNetwork network = context.cluster().network();
+        context.startBursts();
+        context.later(Duration.ofMillis(random.nextInt(10)), () -> absent.switchOff(span));
+        context.postponeHealing(span.plus(lasts).plus(RETURN));
+        context.later(
+                span,
+                () -> whenActivating(victim, RETURN.dividedBy(POLL_INTERVAL), () -> {
+                    context.note("machine " + victim.number + " is cut off for " + lasts + " during an activation");
+                    victim.hosts().forEach(host -> network.isolate(host, others));
+                    context.healAfter(lasts, () -> victim.hosts().forEach(host -> network.rejoin(host, others)));
+                    keepClientsBusy(context, random, lasts);
+                }));
+    }
+
+    private static void whenActivating(Machine machine, long polls, Runnable then) {
+        if (machine.osds.stream()
+                .flatMap(osd -> osd.pgs().stream())
+                .anyMatch(pg -> pg.state() instanceof PeeringState.Activating
+                        && !pg.map().acting().contains(UpActing.NONE))) {
+            then.run();
+        } else if (polls > 0) {
+            machine.context.later(POLL_INTERVAL, () -> whenActivating(machine, polls - 1, then));
+        }
+    }
+
+    /**
      * Cuts a machine and some clients off from the rest. Sometimes another machine is off until then, so that those
-     * that are cut off have served only reads, and the rest goes on with writes.
+     * that are cut off have served only reads, and the rest goes on with writes. Requests are in flight at both
+     * moments.
      */
     static void partition(FaultContext context, RandomGenerator random) {
         Machine machine = any(context, random);
@@ -96,7 +139,8 @@ final class MachineFaults {
         Duration before =
                 other.number == machine.number ? Duration.ZERO : Duration.ofMillis(random.nextInt(2_000, 6_000));
         if (before.isPositive()) {
-            other.switchOff(before);
+            context.startBursts();
+            context.later(Duration.ofMillis(random.nextInt(10)), () -> other.switchOff(before));
         }
         List<SimHost> here = new ArrayList<>(machine.hosts());
         List<SimHost> there = context.daemonHosts();
@@ -109,6 +153,7 @@ final class MachineFaults {
         context.healAfter(before, () -> {
             context.note(here + " are cut off from " + there + " for " + lasts);
             here.forEach(host -> network.isolate(host, there));
+            context.startBursts();
             context.healAfter(lasts, () -> here.forEach(host -> network.rejoin(host, there)));
         });
         keepClientsBusy(context, random, before.plus(lasts).plusSeconds(1));

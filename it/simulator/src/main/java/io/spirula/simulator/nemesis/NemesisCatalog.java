@@ -117,6 +117,7 @@ public final class NemesisCatalog {
                             new Nemesis("reboot-machine", TRANSIENT, 12, MachineFaults::reboot),
                             new Nemesis("machines-take-turns", TRANSIENT, 8, MachineFaults::takeTurns),
                             new Nemesis("cut-machine", TRANSIENT, 8, MachineFaults::partition),
+                            new Nemesis("interrupt-activation", TRANSIENT, 6, MachineFaults::interruptActivation),
                             new Nemesis("fill-disk", DROPS_REQUESTS, 4, HostFaults::fillDisk)),
                     ALL.stream()
                             .filter(fault ->
