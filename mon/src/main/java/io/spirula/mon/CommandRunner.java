@@ -42,6 +42,9 @@ import org.slf4j.LoggerFactory;
  * after its changes have been committed.
  */
 public final class CommandRunner {
+    /** The module whose queries are audited, because they may return secrets. */
+    private static final String WITH_SECRETS = "config-key";
+
     private static final Logger LOG = LoggerFactory.getLogger(CommandRunner.class);
     private static final CommandHandlerResult BUSY =
             CommandHandlerResult.refused(Errno.EAGAIN, "too many requests are waiting");
@@ -227,13 +230,13 @@ public final class CommandRunner {
             return;
         }
         EntityName key = call.sender().name();
-        if (spec.permission().equals("r") && !call.sender().caps().managesKeys()) {
-            reads.log(key, line -> audit(spec, line + ": dispatch"), () -> line(call));
-        } else {
+        if (!spec.permission().equals("r")) {
             queue.chargeRecords(key, 1);
             if (!MonOpTracker.SECRET.contains(call.prefix())) {
                 audit(spec, line(call) + ": dispatch");
             }
+        } else if (spec.module().equals(WITH_SECRETS)) { // A commit for each other query would keep all disks awake.
+            auditRead(spec, call);
         }
         List<String> idle = IgnoredCommandArguments.in(spec, received);
         Consumer<CommandHandlerResult> answer = outcome -> {
@@ -260,6 +263,15 @@ public final class CommandRunner {
             });
         } else {
             start.run();
+        }
+    }
+
+    private void auditRead(CommandSpec spec, CommandInvocation call) {
+        if (call.sender().caps().managesKeys()) {
+            queue.chargeRecords(call.sender().name(), 1);
+            audit(spec, line(call) + ": dispatch");
+        } else {
+            reads.log(call.sender().name(), line -> audit(spec, line + ": dispatch"), () -> line(call));
         }
     }
 

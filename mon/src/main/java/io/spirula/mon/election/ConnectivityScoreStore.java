@@ -100,7 +100,9 @@ public final class ConnectivityScoreStore {
 
     private void changed(UnaryOperator<ConnectionTracker> how) {
         tracker = how.apply(tracker().withHalfLife(settings.get().halfLifeSeconds()));
-        if (tracker.version() % settings.get().persistInterval() == 0) {
+        // No other strategy uses the scores, and a write every few seconds keeps the disk from sleeping.
+        if (map.get().strategy() == MonMap.CONNECTIVITY
+                && tracker.version() % settings.get().persistInterval() == 0) {
             committer.commit(storedIn(new StoreTransaction()), () -> {});
         }
     }

@@ -177,10 +177,23 @@ class TenantsTest extends MonitorFixture<TestMonitor> {
     }
 
     @Test
+    void onlyAQueryThatMayReturnSecretsIsAudited() {
+        for (String prefix : List.of("quorum_status", "osd dump", "config-key dump", "auth ls")) {
+            run(mon.admin, "{'prefix':'" + prefix + "'}");
+        }
+        mon.pass(Duration.ofSeconds(3));
+        assertThat(mon.daemon.log().last(1000, 0, "audit", MonCaps.ALL))
+                .map(LogEntry::text)
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("config-key dump"),
+                        line -> assertThat(line).contains("auth ls"));
+    }
+
+    @Test
     void oneKeyDoesNotFloodTheAuditLog() {
-        FakeConnection a = tenant("a", "allow r");
+        var a = new FakeConnection(EntityName.client("a"), "allow service config-key r", 9100);
         for (int i = 0; i < 100; i++) {
-            run(a, "{'prefix':'fsid'}");
+            run(a, "{'prefix':'config-key ls'}");
             run(a, "{'prefix':'auth ls'}");
         }
         mon.pass(Duration.ofSeconds(3));

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** Tests monitors that ping each other with simulated time. The test breaks links in one direction or both. */
@@ -142,7 +143,8 @@ class PeerMonitorPingerTest {
             monitors.add(MonInfo.of(
                     name, EntityAddrs.of(EntityAddr.msgr2("10.0.0." + (1 + name.charAt(0) - 'a'), 3300, 0))));
         }
-        return MonMap.of(Uuid.parse("00000000-0000-0000-0000-000000000001"), 1, Instant.EPOCH, monitors);
+        return MonMap.of(Uuid.parse("00000000-0000-0000-0000-000000000001"), 1, Instant.EPOCH, monitors)
+                .withElections(MonMap.CONNECTIVITY, new TreeSet<>());
     }
 
     private Mon mon(String name) {
@@ -275,6 +277,16 @@ class PeerMonitorPingerTest {
             pass(Duration.ofMillis(200));
         }
         assertThat(mon("a").link("b")).isEqualTo(Link.NEW);
+    }
+
+    @Test
+    void withClassicElectionsNoPingIsStored() {
+        map = map.withElections(MonMap.CLASSIC, new TreeSet<>());
+        three();
+        pass(Duration.ofSeconds(60));
+        assertThat(mon("a").connectivity.tracker().version()).isGreaterThan(10);
+        assertThat(mon("a").store.get(Elector.PREFIX, ConnectivityScoreStore.SCORES))
+                .isNull();
     }
 
     @Test

@@ -36,7 +36,7 @@ public final class MonConf {
             .min("1")
             .max("100000")
             .services("mon")
-            .about("number of updates after which the scores of connections are stored");
+            .about("number of updates after which the election strategy connectivity stores its scores");
     public static final Setting<Long> MON_CON_TRACKER_SCORE_HALFLIFE = ALL.integer(
                     "mon_con_tracker_score_halflife", UINT, 43_200)
             .unit(OptionUnit.SECONDS)

@@ -17,7 +17,6 @@ export { Status } from './health.js';
 
 const live = page => ({ periodMs: 5000, ...page });
 
-/** Pages that run commands are not live, because the audit log records each command. */
 export const pages = [
   ...[
     overview, health, osds, osd, crushBucket, disks, monitors, gateways, pools, pool, pgs, images, image, fileSystems,

@@ -57,7 +57,7 @@ const isChanging = ({ record, report, maintenance, running }) => record.state ==
 const hasJobs = jobs => isUpgrading(jobs) || Object.keys(jobs.removals).length > 0 || jobs.hosts.some(isChanging);
 
 /**
- * Loads `orch describe`. Repeats that only during a job, because the audit log records each command.
+ * Loads `orch describe`. Repeats that only during a job.
  *
  * @param {(jobs: Jobs) => Promise<object | undefined>} [more] loads further fields
  * @returns {{ jobs?: Jobs, failure: unknown }}
