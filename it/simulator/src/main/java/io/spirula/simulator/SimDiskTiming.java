@@ -1,5 +1,6 @@
 package io.spirula.simulator;
 
+import io.spirula.osd.device.DiskActivity;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.random.RandomGenerator;
@@ -25,6 +26,7 @@ public final class SimDiskTiming {
     private int slowness = 1;
     private long mostWaitNanos;
     private boolean hangs;
+    private long completed;
     private final ArrayDeque<HungOperation> hanging = new ArrayDeque<>();
 
     SimDiskTiming(SimHost host, RandomGenerator random) {
@@ -52,6 +54,7 @@ public final class SimDiskTiming {
 
     public void answerAgain() {
         hangs = false;
+        completed += hanging.size();
         hanging.forEach(operation -> host.execute(operation.done));
         hanging.clear();
     }
@@ -67,8 +70,14 @@ public final class SimDiskTiming {
         if (hangs) {
             hanging.add(new HungOperation(host.nanoTime(), done));
         } else {
+            completed++;
             done.run();
         }
+    }
+
+    /** Returns what the kernel would count, if all operations were writes. */
+    DiskActivity activity() {
+        return new DiskActivity(0, completed);
     }
 
     /** Starts a write, and runs {@code durable} once it is durable. If the host crashes before, that never happens. */

@@ -33,6 +33,7 @@ import io.spirula.testing.rados.ClusterBlueprint;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -92,6 +93,7 @@ public final class SimOsd {
     private MemoryStore store;
     private OsdDaemon daemon;
     private Runnable beforeWrite = () -> {};
+    private Map<String, String> options = Map.of();
     private @Nullable DataBufferPool buffers;
 
     /**
@@ -312,6 +314,11 @@ public final class SimOsd {
         host.simulation().after(LEAVE_NANOS, operator, end);
     }
 
+    /** Gives this OSD options of its own, from its next start on. */
+    public void configure(Map<String, String> own) {
+        options = own;
+    }
+
     /** Makes the OSD receive large data into a pool's buffers, from its next start on. */
     void receiveDataInto(DataBufferPool pool) {
         buffers = pool;
@@ -324,6 +331,7 @@ public final class SimOsd {
         Config config = blueprint
                 .config(NewOsd.name(id))
                 .with(Map.of("public_addr", address, "osd_crush_initial_weight", "1"))
+                .with(options)
                 .with(real == null ? Map.of() : SMALL_PUSHES);
         MessengerOptions clients = MessengerOptions.osd();
         OsdDaemon started = new OsdDaemon(new OsdDaemon.OsdDependencies(
@@ -345,6 +353,7 @@ public final class SimOsd {
                 ObjectHookRegistry.installed(),
                 LocationHook.NONE,
                 this::failed));
+        started.setDiskActivity(() -> Optional.of(disk.activity()));
         host.execute(started::start);
         return started;
     }

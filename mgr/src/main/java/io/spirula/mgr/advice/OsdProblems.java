@@ -115,6 +115,8 @@ record OsdProblems(Evidence cluster) {
             } else if (text.startsWith("failed ") && text.contains("connection refused")) {
                 return "Its process has ended without notice: " + text.replaceAll(".*by (osd\\.\\d+).*", "$1")
                         + " found its port closed. It was killed, or has crashed.";
+            } else if (text.startsWith("failed ") && text.endsWith("(its disk hangs)")) {
+                return "Its disk has stopped answering. The OSD returns by itself if the disk does.";
             } else if (text.startsWith("failed ")) {
                 List<String> reporters = texts.stream()
                         .filter(line -> line.startsWith("reported failed by "))

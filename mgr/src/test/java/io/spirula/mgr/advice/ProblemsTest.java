@@ -157,6 +157,12 @@ class ProblemsTest {
     }
 
     @Test
+    void anOsdThatReportsItselfHasAHangingDisk() {
+        report(2, 2, 0);
+        assertThat(cluster.problems().getFirst().reasons().getFirst()).contains("disk has stopped answering");
+    }
+
+    @Test
     void aDiskErrorLeadsToTheReplacementFirst() {
         cluster.deployment = TroubledCluster.HOME;
         kill(1);

@@ -111,6 +111,10 @@ final class OsdFailureHandler {
         if (!OsdMarkPolicy.mayMarkDown(map, target, settings)) {
             return;
         }
+        if (target == reporter) {
+            hung(target, m.epoch(), map);
+            return;
+        }
         boolean immediate = (m.flags() & OsdFailure.FLAG_IMMEDIATE) != 0;
         String how = immediate ? " reported immediately failed by osd." : " reported failed by osd.";
         log.debug("osd." + target + how + reporter);
@@ -151,6 +155,21 @@ final class OsdFailureHandler {
         log.info("osd." + target + " failed (" + location(map, target) + ") (connection refused reported by osd."
                 + reporter + ")");
         markDown(target, map, osdmap.map().epoch() + 1);
+    }
+
+    /**
+     * Marks an OSD down that reports its own disk. It has checked in its map that the others can serve, which proves
+     * nothing if one of them has gone down since.
+     */
+    private void hung(int osd, int epoch, OsdMap map) {
+        OsdMap committed = osdmap.map();
+        if (IntStream.range(0, committed.maxOsd())
+                .noneMatch(other -> committed.isUp(other)
+                        ? !map.isUp(other)
+                        : Integer.compareUnsigned(committed.osd(other).info().downAt(), epoch) > 0)) {
+            log.warn("osd." + osd + " failed (" + location(map, osd) + ") (its disk hangs)");
+            markDown(osd, map, 0);
+        }
     }
 
     private void failed(OsdFailureReports.MarkDownDecision v, OsdFailureSettings settings, OsdMap map) {

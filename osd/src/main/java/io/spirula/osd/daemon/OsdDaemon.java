@@ -19,6 +19,7 @@ import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.common.types.Uuid;
 import io.spirula.osd.OsdException;
 import io.spirula.osd.cls.ObjectClassRegistry;
+import io.spirula.osd.device.DiskActivity;
 import io.spirula.osd.heartbeat.DiskWatchdog;
 import io.spirula.osd.hook.ObjectHookRegistry;
 import io.spirula.osd.location.LocationHook;
@@ -29,6 +30,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
@@ -75,6 +77,7 @@ public final class OsdDaemon {
     private final HeartbeatService heartbeats;
     private final OsdPgHost host;
     private final ScrubScheduler scrubScheduler;
+    private final HangingDiskReporter hangs;
     private final OsdBeaconSender beacons;
     private final OsdShutdown shutdown;
     private final PerfRegistry counters = new PerfRegistry();
@@ -98,6 +101,7 @@ public final class OsdDaemon {
         heartbeats = new HeartbeatService(core, boot, disk);
         host = new OsdPgHost(core, boot, heartbeats, env.classes(), env.hooks());
         scrubScheduler = new ScrubScheduler(host, host.pgs, () -> loadAverage.getAsDouble());
+        hangs = new HangingDiskReporter(core, host.pgs);
         beacons = new OsdBeaconSender(core, host.pgs, boot, heartbeats.reachability);
         shutdown = new OsdShutdown(core, host.reports, boot);
 
@@ -171,6 +175,7 @@ public final class OsdDaemon {
     private void tick(long dueNanos) {
         if (!boot.isStopping()) {
             disk.check();
+            hangs.tick(boot.isActive() && disk.hangs());
             heartbeats.report(dueNanos);
             beacons.reportUnreachablePorts();
             host.capacity.check();
@@ -236,7 +241,7 @@ public final class OsdDaemon {
             // After a power failure, the map shows peers as up that may never return. A new process does not wait for
             // them.
             boolean reachesPeers = !boot.hasBooted() || heartbeats.mostAreHealthy();
-            return disk.isHealthy() && reachesPeers && heartbeats.reachability.mayBoot();
+            return disk.isHealthy() && !disk.hangs() && reachesPeers && heartbeats.reachability.mayBoot();
         }
     }
 
@@ -290,6 +295,11 @@ public final class OsdDaemon {
     /** Returns the placement groups of this OSD. */
     public PgRegistry pgs() {
         return host.pgs;
+    }
+
+    /** Sets the source of the kernel's counters for the store's disks, which is asked every second. */
+    public void setDiskActivity(Supplier<Optional<DiskActivity>> source) {
+        disk.setActivity(source);
     }
 
     /** Sets the source of the host's load average per processor. Scheduled scrubs wait while it is above a limit. */

@@ -28,6 +28,7 @@ import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Uuid;
 import io.spirula.osd.OsdException;
 import io.spirula.osd.device.BlockDevice;
+import io.spirula.osd.device.DiskActivity;
 import io.spirula.osd.device.PhysicalDisk;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
@@ -46,6 +47,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
@@ -104,6 +106,7 @@ public final class OsdMain {
     /** The OSD's directory, and the disk under it. */
     private final class Directory implements OsdRunner.Medium {
         private final BlockDevice device = BlockDevice.under(dataDir);
+        private final boolean hasOneDevice = !isMemoryStore() && !Files.exists(dataDir.resolve("store/block.db"));
 
         /** Adds a default for {@code osd_class}: hdd or ssd, as the kernel reports for the store's disk. */
         @Override
@@ -122,6 +125,12 @@ public final class OsdMain {
             OsdSettings usual = OsdSettings.of(complete, host, metadata);
             String chosen = OsdStoreMetadataReport.chosenClass(dataDir);
             return chosen.isEmpty() ? usual : usual.withCrushClass(chosen);
+        }
+
+        /** A database on another device is not watched, so nothing is known then. */
+        @Override
+        public Optional<DiskActivity> activity() {
+            return hasOneDevice ? DiskActivity.of(device) : Optional.empty();
         }
 
         @Override

@@ -32,6 +32,7 @@ import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityType;
 import io.spirula.osd.OsdException;
 import io.spirula.osd.cls.ObjectClassRegistry;
+import io.spirula.osd.device.DiskActivity;
 import io.spirula.osd.device.PhysicalDisk;
 import io.spirula.osd.device.SmartCollector;
 import io.spirula.osd.hook.ObjectHookRegistry;
@@ -44,6 +45,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -67,6 +69,10 @@ public final class OsdRunner {
 
         default OsdSettings settings(Config config, String host, Map<String, String> metadata) {
             return OsdSettings.of(config, host, metadata);
+        }
+
+        default Optional<DiskActivity> activity() {
+            return Optional.empty();
         }
 
         /** Returns the disks whose health the OSD reports. */
@@ -185,6 +191,7 @@ public final class OsdRunner {
                 OsdDaemon started = new OsdDaemon(env);
                 started.setLoadAverage(HostMetadata::loadPerProcessor);
                 started.setSmartReports(smart::reports);
+                started.setDiskActivity(medium::activity);
                 started.start();
                 return started;
             });

@@ -7,6 +7,7 @@ import static io.spirula.common.config.OsdConf.OSD_BOOT_STAGGER;
 import static io.spirula.common.config.OsdConf.OSD_DELETE_SLEEP;
 import static io.spirula.common.config.OsdConf.OSD_DELETE_SLEEP_HDD;
 import static io.spirula.common.config.OsdConf.OSD_DELETE_SLEEP_SSD;
+import static io.spirula.common.config.OsdConf.OSD_DISK_HANG_TIMEOUT;
 import static io.spirula.common.config.OsdConf.OSD_FAILSAFE_FULL_RATIO;
 import static io.spirula.common.config.OsdConf.OSD_MAP_CACHE_SIZE;
 import static io.spirula.common.config.OsdConf.OSD_MAX_MARKDOWN_COUNT;
@@ -26,7 +27,7 @@ import java.time.Duration;
  * An OSD's settings that may change at run time.
  *
  * @param failsafeFullRatio osd_failsafe_full_ratio
- * @param diskLimits osd_op_thread_timeout, osd_op_thread_suicide_timeout
+ * @param diskLimits osd_disk_hang_timeout, osd_op_thread_timeout, osd_op_thread_suicide_timeout
  * @param complaintTime osd_op_complaint_time
  * @param markdowns osd_max_markdown_count, osd_max_markdown_period
  * @param reportInterval the longest time between reports to the manager, mgr_stats_period
@@ -61,7 +62,10 @@ record OsdRuntimeSettings(
         return new OsdRuntimeSettings(
                 HeartbeatSettings.of(config),
                 config.get(OSD_FAILSAFE_FULL_RATIO),
-                new DiskWatchdog.Limits(config.get(OSD_OP_THREAD_TIMEOUT), config.get(OSD_OP_THREAD_SUICIDE_TIMEOUT)),
+                new DiskWatchdog.Limits(
+                        config.get(OSD_DISK_HANG_TIMEOUT),
+                        config.get(OSD_OP_THREAD_TIMEOUT),
+                        config.get(OSD_OP_THREAD_SUICIDE_TIMEOUT)),
                 config.get(OSD_OP_COMPLAINT_TIME),
                 new MarkedDownCounter.Limit(
                         config.get(OSD_MAX_MARKDOWN_COUNT).intValue(), config.get(OSD_MAX_MARKDOWN_PERIOD)),

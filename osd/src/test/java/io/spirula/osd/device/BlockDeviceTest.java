@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,5 +85,16 @@ class BlockDeviceTest {
 
         Files.createDirectories(volume.resolve("slaves/sdz/slaves"));
         assertThat(BlockDevice.cryptVolumes(volume)).isEmpty();
+    }
+
+    @Test
+    void theActivityIsThatOfAllDisks() throws IOException {
+        Files.writeString(
+                sys.resolve("sda/stat"),
+                "     120        3     9000       50       17        2      400       30        0\n");
+        Files.writeString(sys.resolve("nvme0n1/stat"), "1234567890 0 8 1 3 0 24 1 0\n");
+        assertThat(DiskActivity.of(sys, device("dm-0").disks())).contains(new DiskActivity(1_234_568_010, 20));
+        assertThat(DiskActivity.of(sys, List.of("sda", "gone"))).isEmpty();
+        assertThat(DiskActivity.of(sys, List.of())).isEmpty();
     }
 }

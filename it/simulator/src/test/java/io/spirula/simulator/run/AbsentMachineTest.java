@@ -2,6 +2,7 @@ package io.spirula.simulator.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.common.deployment.PoolAvailability;
 import io.spirula.common.deployment.S3Pools;
 import io.spirula.common.deployment.ServerDefaults;
 import io.spirula.common.encoding.Bytes;
@@ -16,6 +17,7 @@ import io.spirula.mgr.plan.ClusterState;
 import io.spirula.mgr.plan.PgSummary;
 import io.spirula.mgr.plan.RecoveryPlan;
 import io.spirula.simulator.SimCluster;
+import io.spirula.simulator.SimDiskTiming;
 import io.spirula.simulator.SimHost;
 import io.spirula.simulator.SimOsd;
 import io.spirula.simulator.Simulation;
@@ -72,6 +74,11 @@ class AbsentMachineTest {
         return gateway;
     }
 
+    private void command(String prefix, Object... arguments) {
+        await(operator.async().monCommand(ClusterCommand.of(prefix, arguments).json()))
+                .orThrow();
+    }
+
     private IoCtx pool(String name) {
         await(operator.async()
                 .monCommand(ClusterCommand.of("osd pool create", "pool", name, "pg_num", 1)
@@ -105,6 +112,44 @@ class AbsentMachineTest {
         assertThat(send(gateway, "GET", "/main/old", Bytes.EMPTY).body()).isEqualTo(DATA);
 
         assertThat(Duration.ofNanos(simulation.nowNanos() - began)).isLessThan(Duration.ofSeconds(10));
+    }
+
+    /** The first disk also has the leading monitor, and the second another one. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 5})
+    void s3GoesOnSoonAfterABusyDiskHangs(int disk) {
+        SimGateway gateway = prepare();
+        List<SimDiskTiming> hanging =
+                new ArrayList<>(List.of(cluster.osds().get(disk).disk()));
+        if (disk < cluster.monitors().size()) {
+            hanging.add(cluster.monitors().get(disk).disk());
+        }
+        hanging.forEach(SimDiskTiming::hang);
+        for (int i = 0; i < 10; i++) {
+            long began = simulation.nowNanos();
+            assertThat(send(gateway, "PUT", "/main/new" + i, DATA).status()).isEqualTo(200);
+            assertThat(Duration.ofNanos(simulation.nowNanos() - began)).isLessThan(Duration.ofSeconds(10));
+        }
+        assertThat(cluster.osdMap().numUpOsds()).isEqualTo(5);
+        hanging.forEach(SimDiskTiming::answerAgain);
+        assertThat(simulation.runUntil(() -> cluster.osdMap().isUp(disk) && cluster.isClean(), PATIENCE))
+                .isTrue();
+        assertThat(send(gateway, "GET", "/main/new0", Bytes.EMPTY).body()).isEqualTo(DATA);
+    }
+
+    @Test
+    void ofDisksThatStallTogetherOnlyThoseStepAsideThatCanBeSpared() {
+        SimGateway gateway = prepare();
+        cluster.osds().forEach(osd -> osd.disk().hang());
+        command("osd set", "key", "noscrub"); // All OSDs store the new map.
+        simulation.runFor(Duration.ofSeconds(14));
+        assertThat(cluster.osdMap().numUpOsds()).isLessThan(6);
+        assertThat(PoolAvailability.of(cluster.osdMap(), S3Pools.INDEX).isWritable())
+                .isTrue();
+        assertThat(PoolAvailability.of(cluster.osdMap(), S3Pools.DATA).isReadable())
+                .isTrue();
+        cluster.osds().forEach(osd -> osd.disk().answerAgain());
+        assertThat(send(gateway, "PUT", "/main/new", DATA).status()).isEqualTo(200);
     }
 
     @Test
@@ -153,11 +198,7 @@ class AbsentMachineTest {
     @Test
     void theHandoffPoolIsNoWayAroundAQuota() {
         SimGateway gateway = prepare();
-        await(operator.async()
-                        .monCommand(ClusterCommand.of(
-                                        "osd pool set-quota", "pool", S3Pools.DATA, "field", "max_bytes", "val", "1")
-                                .json()))
-                .orThrow();
+        command("osd pool set-quota", "pool", S3Pools.DATA, "field", "max_bytes", "val", "1");
         simulation.runFor(Duration.ofSeconds(30));
         assertThat(send(gateway, "PUT", "/main/new", DATA).status()).isEqualTo(403);
         osdsOf(1).forEach(SimOsd::crash);
