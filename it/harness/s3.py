@@ -85,8 +85,8 @@ class Client(threading.local):
     A path is a bucket, or a bucket, a slash and a key. `tls` is an SSLContext.
     """
 
-    def __init__(self, credentials, port, tls=None):
-        self.credentials, self.host = credentials, f"127.0.0.1:{port}"
+    def __init__(self, credentials, port, tls=None, address="127.0.0.1"):
+        self.credentials, self.host = credentials, f"{address}:{port}"
         if tls:
             self.connection = http.client.HTTPSConnection(self.host, timeout=180, context=tls)
         else:

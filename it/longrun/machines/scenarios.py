@@ -11,7 +11,8 @@ from harness.checks import expect, until
 from harness.console import say
 from harness.network import plug_in
 from harness.processes import attempt, run, spawn
-from harness.server import Server
+from harness.s3 import Client
+from harness.server import ROOT, Server
 from harness.tables import show
 
 from .load import S3Load, Tally, file_load, image_load
@@ -144,20 +145,22 @@ class Scenarios:
     def outage(self) -> None:
         site, load = self.machines(3, "4+2")
         site.shut_down(3)
+        gateways = [Client(ROOT, server.port, address=server.address) for server in (site.servers[1], site.servers[2])]
         small = bytes(16_000)
         batches = [
-            (10 * PACK_BACKLOG // len(small), lambda i: ("PUT", f"/bucket/small-{i % 5000}", small)),
-            (10 * JOURNAL_BACKLOG, lambda i: ("PUT", f"/bucket/empty-{i}", b"")),
-            (10 * METADATA_BACKLOG, lambda i: ("DELETE" if i % 2 else "PUT", f"/bucket-{i // 2}", None)),
+            (10 * PACK_BACKLOG // len(small), lambda i: ("PUT", f"bucket/small-{i % 5000}", small)),
+            (10 * JOURNAL_BACKLOG, lambda i: ("PUT", f"bucket/empty-{i}", b"")),
+            (10 * METADATA_BACKLOG, lambda i: ("DELETE" if i % 2 else "PUT", f"bucket-{i // 2}", None)),
         ]
         for count, request in batches:
 
             def send(pair: int) -> None:
                 for i in (2 * pair, 2 * pair + 1):
-                    status, body = site.any_server().request(*request(i))  # noqa: B023
+                    method, path, data = request(i)  # noqa: B023
+                    status, _, body = random.choice(gateways).attempt(method, path, body=data)
                     expect(status in (200, 204), f"request {i} is refused: {status} {body!r}")
 
-            with concurrent.futures.ThreadPoolExecutor(32) as clients:
+            with concurrent.futures.ThreadPoolExecutor(64) as clients:
                 list(clients.map(send, range(count // 2)))
             say(f"{count} requests without a machine: {site.data_pools()}")
         load.take().require_no_failure("the outage")
