@@ -25,7 +25,9 @@ import io.spirula.librados.RadosException;
 import io.spirula.mgr.plan.Assignment;
 import io.spirula.mgr.plan.ClusterCommand;
 import io.spirula.mgr.plan.ClusterState;
+import io.spirula.mgr.plan.DiskSize;
 import io.spirula.mgr.plan.KnownDisk;
+import io.spirula.mgr.plan.MediaPlan;
 import io.spirula.mgr.plan.MonitorPlan;
 import io.spirula.mgr.plan.RetiredDisk;
 import java.io.IOException;
@@ -281,7 +283,15 @@ final class DiskAgent {
             forgetErasure(label, cluster); // Its removal was cancelled, so it may get the only copy of something.
         } else if (osd == null) {
             register(label, cluster);
+            daemons.options()
+                    .mediumOf(disk.path())
+                    .ifPresent(medium -> MediaPlan.reclassify(cluster.state(), label.osd(), medium)
+                            .forEach(cluster.admin()::change));
             link.unlessStopped(() -> osd = daemons.startOsd(disk, label, cluster.state()));
+        } else if (osd().noneMatch(Supervisor::isWaiting)) {
+            new DiskSize(label.osd(), label.uuid(), disk.path().toFile().getTotalSpace())
+                    .report(cluster.state())
+                    .ifPresent(cluster.admin()::run);
         }
         return label;
     }

@@ -205,7 +205,11 @@ record HostDaemons(
             if (key == null) {
                 throw new ConfigException(keyring.missingKeyMessage(name));
             }
-            return osdConfig(disk.osd(), label.osd(), label.uuid()).with(Map.of("key", key.toBase64()));
+            return osdConfig(disk.osd(), label.osd(), label.uuid())
+                    .with(Map.of("key", key.toBase64()))
+                    .with(options.mediumOf(disk.path())
+                            .map(medium -> Map.of("osd_class", medium))
+                            .orElse(Map.of()));
         } catch (IOException e) {
             throw new ConfigException("can't read the key: " + DiskSet.describe(e), e);
         }

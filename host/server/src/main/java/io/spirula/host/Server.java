@@ -20,6 +20,7 @@ import io.spirula.mgr.plan.KnownDisk;
 import io.spirula.mgr.plan.Layout;
 import io.spirula.mgr.plan.LayoutChoice;
 import io.spirula.mgr.plan.LayoutPlan;
+import io.spirula.mgr.plan.MediaPlan;
 import io.spirula.mgr.plan.NodePlan;
 import io.spirula.mgr.plan.PoolPlan;
 import java.io.IOException;
@@ -42,6 +43,9 @@ public final class Server {
 
     /** The time after which a start no longer waits for slow disks, and is reported although S3 does not answer. */
     private static final Duration START = Duration.ofSeconds(30);
+
+    /** That time for a new cluster, whose first layout would otherwise suit only some of the disks. */
+    private static final Duration FIRST_START = Duration.ofMinutes(2);
 
     private final ServerOptions options;
     private final RunningHost host;
@@ -200,7 +204,10 @@ public final class Server {
         Membership machine = host.link.membership();
         boolean hasLayout = PoolPlan.layout(state).isPresent();
         if (!hasStarted) {
-            if (!isLate() && !host.isSettled(cluster)) {
+            boolean isOverdue = hasLayout || host.daemons.hasHome()
+                    ? isLate()
+                    : System.nanoTime() - beganNanos > FIRST_START.toNanos();
+            if (!isOverdue && !host.isSettled(cluster)) {
                 return;
             }
             if (!hasLayout && (machine.isFounder() || discovery.peers().isPresent())) {
@@ -249,7 +256,9 @@ public final class Server {
                 .flatMap(PeerView::hosts)
                 .filter(name -> running.stream().noneMatch(disk -> disk.host().equals(name)))
                 .toList();
-        int disks = discovery.peers().isPresent() ? running.size() : host.agents.size();
+        int all = discovery.peers().isPresent() ? running.size() : host.agents.size();
+        int ssds = Math.max(0, running.size() - MediaPlan.dataDisks(cluster.state()));
+        int disks = isPinned && all - ssds < layout.size() ? all : all - ssds;
         if (!absent.isEmpty()) {
             waitBecause("the pools are created when these servers have joined: " + String.join(", ", absent));
         } else if (layout.isErasure() && disks < layout.size()) {

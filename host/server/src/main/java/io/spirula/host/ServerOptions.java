@@ -15,11 +15,14 @@ import io.spirula.rgw.storage.User;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The command line of {@code spirula server}.
  *
+ * @param media the device classes that the operator has given to some of the directories, by their absolute paths
  * @param isHome whether the only directory is to become a home
  * @param helper the socket of the helper that runs as root; null if there is none
  * @param hasProcessPerDisk whether each OSD runs in a process of its own
@@ -35,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ServerOptions(
         List<Path> directories,
+        Map<Path, String> media,
         boolean isHome,
         @Nullable Path helper,
         boolean hasProcessPerDisk,
@@ -58,6 +62,7 @@ public record ServerOptions(
     static ServerOptions storageOnly(List<Path> directories, @Nullable String address, HostSecrets secrets) {
         return new ServerOptions(
                 directories,
+                Map.of(),
                 false,
                 null,
                 false,
@@ -80,6 +85,7 @@ public record ServerOptions(
     ServerOptions onlyForS3() {
         return new ServerOptions(
                 directories,
+                media,
                 isHome,
                 helper,
                 hasProcessPerDisk,
@@ -96,6 +102,11 @@ public record ServerOptions(
                 peers,
                 conf.with("rgw_console_port", "-1"),
                 secrets);
+    }
+
+    /** Returns the device class that the operator has given to a directory. */
+    Optional<String> mediumOf(Path directory) {
+        return Optional.ofNullable(media.get(directory.toAbsolutePath().normalize()));
     }
 
     List<FrontendEndpoint> endpoints() {

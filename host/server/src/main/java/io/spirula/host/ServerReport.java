@@ -16,6 +16,7 @@ import io.spirula.mgr.plan.FaultTolerance;
 import io.spirula.mgr.plan.KnownDisk;
 import io.spirula.mgr.plan.Layout;
 import io.spirula.mgr.plan.LayoutPlan;
+import io.spirula.mgr.plan.MediaPlan;
 import io.spirula.mgr.plan.PoolPlan;
 import io.spirula.rgw.daemon.RgwMain;
 import io.spirula.rgw.daemon.RootKey;
@@ -98,6 +99,7 @@ final class ServerReport {
             looksLeft = isRecovering ? LOOKS : Math.max(0, looksLeft - 1);
             String caveat = isRecovering ? " (once the running recovery has ended)" : "";
             LayoutPlan.describe(state).forEach(line -> lines.add("layout       " + line));
+            MediaPlan.describe(state).ifPresent(line -> lines.add("media        " + line));
             survival.forEach(line -> lines.add(line.contains(" any ") ? line + caveat : line));
         }
         Stream.of(

@@ -31,6 +31,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.common.types.PgId;
 import io.spirula.mgr.cluster.ClusterView;
 import io.spirula.mgr.cluster.LocalMonitorClient;
+import io.spirula.mgr.plan.MediaPlan;
 import io.spirula.mgr.stats.PgMap;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
@@ -105,7 +106,7 @@ public final class Balancer {
         void step() {
             long id = remaining.remove();
             PgPool pool = map.pool(id);
-            if (pool == null || pool.pgNum() > pool.pgNumTarget()) {
+            if (pool == null || pool.pgNum() > pool.pgNumTarget() || MediaPlan.prefersSsds(cluster.state(), id)) {
                 return;
             }
             long clean = pgMap.statsOfPool(id).stream()

@@ -245,7 +245,9 @@ public final class OrchestratorModule implements ManagerModule {
         plans.put("remove a disk", this::removeDisks);
         plans.put("remove a host", now -> new HostRemovalJob(now).next(waits));
         plans.put("weigh a new disk", now -> new DiskRemovalJob(now).resizes());
+        plans.put("weigh a resized disk", now -> new DiskSizeJob(now).next(waits));
         plans.put("retire a missing disk", now -> new DiskRemovalJob(now).superseded());
+        plans.put("put the metadata on the SSDs", now -> new MediaJob(now).next(waits));
         plans.put("place the monitors", now -> new MonitorJob(now).next(waits));
         plans.put("add redundancy to the pools", now -> PoolPlan.next(now.state()));
         plans.put("change the layout", now -> new LayoutJob(now).next(waits));

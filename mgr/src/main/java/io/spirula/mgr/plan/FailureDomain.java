@@ -2,6 +2,7 @@ package io.spirula.mgr.plan;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.pool.PgPool;
 import io.spirula.crush.CrushEditor;
 import io.spirula.crush.CrushMap;
 import io.spirula.crush.Rule;
@@ -40,13 +41,15 @@ record FailureDomain(int perHost, int hosts) {
         if (rule == null || crush.itemId(ROOT) == null || withoutTries(rule).size() < 3) {
             return Optional.empty();
         }
+        Medium medium = Medium.of(crush, ruleId);
         List<RuleStep> last = withoutTries(rule).reversed();
         return Stream.of(
                         OSD,
                         HOST,
                         new FailureDomain(last.get(1).arg1(), last.get(2).arg1()))
                 .filter(domain -> domain.perHost > 0
-                        && domain.steps(crush, rule.type() == Rule.ERASURE).equals(withoutTries(rule)))
+                        && domain.steps(crush, medium, rule.type() == Rule.ERASURE)
+                                .equals(withoutTries(rule)))
                 .findFirst();
     }
 
@@ -82,6 +85,11 @@ record FailureDomain(int perHost, int hosts) {
         return osds.stream().mapToLong(count -> Math.min(count, perHost)).sum();
     }
 
+    /** Returns whether some hosts have a place for each copy or shard of a pool, whichever CRUSH draws. */
+    boolean fits(Collection<Long> osds, PgPool pool) {
+        return places(osds) >= pool.size() && (hosts == 0 || Collections.min(osds) >= perHost);
+    }
+
     boolean isStrongerThan(FailureDomain other) {
         return perHost < other.perHost;
     }
@@ -93,40 +101,53 @@ record FailureDomain(int perHost, int hosts) {
                 : equals(HOST) ? "HOST" : equals(HOST_PAIRS) ? "HOST_PAIRS" : "HOSTS_" + hosts + "X" + perHost;
     }
 
-    /** Returns the command that adds such a rule or gives it enough tries, unless a pool of that size can use it. */
-    Optional<ClusterCommand> prepare(ClusterState state, boolean isErasure, int size) {
+    /** Returns the command that adds or adapts such a rule, unless a pool of that size can use it. */
+    Optional<ClusterCommand> prepare(ClusterState state, Medium medium, boolean isErasure, int size) {
         OsdMap map = state.map();
-        return findRule(map.crushMap(), isErasure)
-                .map(rule -> raiseTries(map, rule, HostWeights.of(state).tries(this, size)))
-                .orElseGet(() -> Optional.of(addRule(map, isErasure)));
+        return findRule(map.crushMap(), medium, isErasure)
+                .map(rule -> widen(map, rule, size)
+                        .or(() -> raiseTries(map, rule, HostWeights.of(state).tries(this, size))))
+                .orElseGet(() -> Optional.of(addRule(map, medium, isErasure)));
+    }
+
+    /** Returns the command that lets a rule serve a pool of that size. That of an erasure code ends at the code's. */
+    private static Optional<ClusterCommand> widen(OsdMap map, int rule, int size) {
+        if (Objects.requireNonNull(map.crushMap().rule(rule)).maxSize() >= size) {
+            return Optional.empty();
+        }
+        CrushEditor editor = new CrushEditor(map.crushMap());
+        editor.setRuleMaxSize(rule, size);
+        return Optional.of(setCrushMap(map, editor));
     }
 
     /** Returns the name of the rule that {@link #prepare} has made. */
-    String ruleName(CrushMap crush, boolean isErasure) {
-        return String.valueOf(crush.ruleName(findRule(crush, isErasure).orElseThrow()));
+    String ruleName(CrushMap crush, Medium medium, boolean isErasure) {
+        return String.valueOf(crush.ruleName(findRule(crush, medium, isErasure).orElseThrow()));
     }
 
     /** Returns the number of a rule with this failure domain, if the map has one. */
-    Optional<Integer> findRule(CrushMap crush, boolean isErasure) {
+    Optional<Integer> findRule(CrushMap crush, Medium medium, boolean isErasure) {
         return crush.ruleNames().keySet().stream()
                 .filter(id ->
-                        withoutTries(Objects.requireNonNull(crush.rule(id))).equals(steps(crush, isErasure)))
+                        withoutTries(Objects.requireNonNull(crush.rule(id))).equals(steps(crush, medium, isErasure)))
                 .findFirst();
     }
 
     /** Returns the command that adds such a rule. It fails if the CRUSH map has changed meanwhile. */
-    ClusterCommand addRule(OsdMap map, boolean isErasure) {
+    ClusterCommand addRule(OsdMap map, Medium medium, boolean isErasure) {
         CrushMap crush = map.crushMap();
         int id = IntStream.iterate(0, next -> next + 1)
                 .filter(free -> crush.rule(free) == null && !crush.rulesetExists(free))
                 .findFirst()
                 .orElseThrow();
-        String name = (isErasure ? "erasure_by_" : "replicated_by_") + name().toLowerCase(Locale.ROOT);
+        String name = (isErasure ? "erasure_by_" : "replicated_by_")
+                + name().toLowerCase(Locale.ROOT)
+                + (medium == Medium.ANY ? "" : "_hdd");
         CrushEditor editor = new CrushEditor(crush);
         editor.addRule(
                 id,
                 crush.ruleId(name) < 0 ? name : name + "_" + id,
-                new Rule(id, isErasure ? Rule.ERASURE : Rule.REPLICATED, 1, 127, steps(crush, isErasure)));
+                new Rule(id, isErasure ? Rule.ERASURE : Rule.REPLICATED, 1, 127, steps(crush, medium, isErasure)));
         return setCrushMap(map, editor);
     }
 
@@ -159,12 +180,12 @@ record FailureDomain(int perHost, int hosts) {
                 .toList();
     }
 
-    private static ClusterCommand setCrushMap(OsdMap map, CrushEditor editor) {
+    static ClusterCommand setCrushMap(OsdMap map, CrushEditor editor) {
         return ClusterCommand.of("osd setcrushmap", "prior_version", map.crushVersion())
                 .withInput(Bytes.wrap(editor.build().encode()));
     }
 
-    private List<RuleStep> steps(CrushMap crush, boolean isErasure) {
+    private List<RuleStep> steps(CrushMap crush, Medium medium, boolean isErasure) {
         int host = crush.typeId("host");
         int choose = isErasure ? RuleStep.CHOOSE_INDEP : RuleStep.CHOOSE_FIRSTN;
         int chooseLeaf = isErasure ? RuleStep.CHOOSELEAF_INDEP : RuleStep.CHOOSELEAF_FIRSTN;
@@ -172,7 +193,7 @@ record FailureDomain(int perHost, int hosts) {
         if (isErasure) {
             steps.add(RuleStep.set(RuleStep.SET_CHOOSELEAF_TRIES, 5));
         }
-        steps.add(RuleStep.take(Objects.requireNonNull(crush.itemId(ROOT))));
+        steps.add(RuleStep.take(Objects.requireNonNull(crush.itemId(medium.root))));
         if (equals(OSD)) {
             steps.add(RuleStep.choose(choose, 0, 0));
         } else if (equals(HOST)) {

@@ -1,5 +1,6 @@
 package io.spirula.mgr.plan;
 
+import io.spirula.common.deployment.S3Pools;
 import io.spirula.common.maps.OsdMap;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,7 +16,7 @@ import java.util.TreeMap;
  */
 record HostWeights(List<List<Long>> hosts, long total) {
     /** A weight of 0x10000 is one TiB. */
-    private static final long BYTES_PER_WEIGHT = 1L << 24;
+    static final long BYTES_PER_WEIGHT = 1L << 24;
 
     /** The part of a host that a new rule may fill, which is below the default nearfull ratio. */
     private static final double FULLEST = 0.8;
@@ -26,13 +27,19 @@ record HostWeights(List<List<Long>> hosts, long total) {
     /** A rule that cannot be met, as with a disk out, costs that many draws for each mapping. */
     private static final int MOST_TRIES = 5000;
 
+    /** Returns the weights of the disks for bulk data. */
     static HostWeights of(ClusterState state) {
+        boolean isNew = PoolPlan.layout(state).isEmpty() && state.map().poolId(S3Pools.DATA) < 0;
+        return of(state, isNew && MediaPlan.suitsSeparation(state) ? Medium.HARD_DISKS : Medium.ofData(state));
+    }
+
+    static HostWeights of(ClusterState state, Medium medium) {
         OsdMap map = state.map();
         Integer root = map.crushMap().itemId(FailureDomain.ROOT);
         Map<String, List<Long>> hosts = new TreeMap<>();
         long total = 0;
         for (int osd : root == null ? List.<Integer>of() : map.crushMap().leaves(root)) {
-            long weight = state.weightOf(osd);
+            long weight = medium.includes(map.crushMap(), osd) ? state.weightOf(osd) : 0;
             String host = state.hostOf(osd);
             total += weight;
             if (map.isUp(osd) && map.isIn(osd) && weight > 0 && !host.isEmpty()) {

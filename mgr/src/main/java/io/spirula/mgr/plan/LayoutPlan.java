@@ -298,7 +298,7 @@ public record LayoutPlan(ClusterState state, Layout layout, String pool) {
         HostWeights weights = HostWeights.of(state);
         int size = layout.isErasure() ? layout.size() : PoolPlan.copies(state);
         FailureDomain domain = FailureDomain.strongest(new Layout(layout.k(), size - layout.k()), weights.counts());
-        Optional<ClusterCommand> preparation = domain.prepare(state, layout.isErasure(), size);
+        Optional<ClusterCommand> preparation = domain.prepare(state, Medium.ofData(state), layout.isErasure(), size);
         if (preparation.isPresent()) {
             return List.of(preparation.get());
         }
@@ -314,7 +314,7 @@ public record LayoutPlan(ClusterState state, Layout layout, String pool) {
                 "pool_type",
                 layout.isErasure() ? "erasure" : "replicated",
                 "rule",
-                domain.ruleName(state.map().crushMap(), layout.isErasure()),
+                domain.ruleName(state.map().crushMap(), Medium.ofData(state), layout.isErasure()),
                 layout.isErasure() ? "erasure_code_profile" : "size",
                 layout.isErasure() ? PoolPlan.profileName(layout) : size);
         return layout.isErasure() ? List.of(PoolPlan.setProfile(layout), create) : List.of(create);

@@ -43,8 +43,16 @@ public record MonitorPlan(ClusterState state, List<String> wanted) {
      *
      * @param machine a name that the places of one machine share
      * @param device a name that places share if they fail together
+     * @param isFast whether it is an SSD among hard disks
      */
-    private record Site(String monitor, String machine, String device, boolean isUp, boolean isIn, boolean isPinned) {}
+    private record Site(
+            String monitor,
+            String machine,
+            String device,
+            boolean isUp,
+            boolean isIn,
+            boolean isPinned,
+            boolean isFast) {}
 
     public static MonitorPlan of(ClusterState state) {
         Predicate<Site> hasMonitor = site -> state.monitors().containsKey(site.monitor);
@@ -80,6 +88,7 @@ public record MonitorPlan(ClusterState state, List<String> wanted) {
         Comparator<Site> preference = Comparator.<Site, Boolean>comparing(site -> !site.isIn)
                 .thenComparingLong(site -> spreads ? onHost.applyAsLong(site) : 0)
                 .thenComparing(site -> wanted.stream().anyMatch(other -> other.device.equals(site.device)))
+                .thenComparing(site -> !site.isFast)
                 .thenComparing(site -> !hasMonitor.test(site))
                 .thenComparing(site -> !state.quorum().contains(site.monitor));
         while (wanted.size() < most && !candidates.isEmpty()) {
@@ -106,7 +115,8 @@ public record MonitorPlan(ClusterState state, List<String> wanted) {
                         requireNonNull(devices.get(disk.osd())),
                         state.map().isUp(disk.osd()),
                         state.map().isIn(disk.osd()),
-                        false));
+                        false,
+                        MediaPlan.isKeptForMetadata(state, disk.osd())));
         Stream<Site> homes = state.hosts().keySet().stream()
                 .filter(host -> state.host(host).hasHome() && serves.test(host))
                 .map(host -> new Site(
@@ -115,7 +125,8 @@ public record MonitorPlan(ClusterState state, List<String> wanted) {
                         host,
                         !state.isInMaintenance(host),
                         true,
-                        state.host(host).wantsMonitor()));
+                        state.host(host).wantsMonitor(),
+                        false));
         return Stream.concat(disks, homes);
     }
 

@@ -329,7 +329,8 @@ public final class PoolPlan {
                     && weights.disks() >= pool.size()
                     && weights.haveRoom(wanted, pool.size(), state.rawBytes())
                     && !wanted.name().equals(state.records().get(DOMAIN + entry.getKey()))) {
-                Optional<ClusterCommand> preparation = wanted.prepare(state, pool.isErasure(), pool.size());
+                Optional<ClusterCommand> preparation = wanted.prepare(
+                        state, Medium.of(map.crushMap(), pool.crushRule()), pool.isErasure(), pool.size());
                 if (preparation.isPresent()) {
                     return List.of(preparation.get());
                 }
@@ -355,12 +356,14 @@ public final class PoolPlan {
                 || !wanted.equals(FailureDomain.HOST) && !weights.isComplete()) {
             return List.of();
         }
-        return wanted.prepare(state, false, copies(state))
+        Medium medium = Medium.ofData(state);
+        return wanted.prepare(state, medium, false, copies(state))
                 .map(List::of)
                 .orElseGet(() -> List.of(
                         setOption(
                                 "osd_pool_default_crush_rule",
-                                wanted.findRule(state.map().crushMap(), false).orElseThrow()),
+                                wanted.findRule(state.map().crushMap(), medium, false)
+                                        .orElseThrow()),
                         setOption(
                                 "mon_osd_reporter_subtree_level",
                                 weights.hosts().size() >= 3 ? "host" : "osd"),
@@ -369,14 +372,15 @@ public final class PoolPlan {
 
     /** Returns the next commands towards another rule for a pool. */
     private static List<ClusterCommand> setDomain(ClusterState state, long id, FailureDomain domain, int size) {
-        boolean isErasure = Objects.requireNonNull(state.map().pool(id)).isErasure();
-        return domain.prepare(state, isErasure, size)
+        PgPool pool = Objects.requireNonNull(state.map().pool(id));
+        Medium medium = Medium.of(state.map().crushMap(), pool.crushRule());
+        return domain.prepare(state, medium, pool.isErasure(), size)
                 .map(List::of)
                 .orElseGet(() -> List.of(
                         setPool(
                                 name(state, id),
                                 "crush_rule",
-                                domain.ruleName(state.map().crushMap(), isErasure)),
+                                domain.ruleName(state.map().crushMap(), medium, pool.isErasure())),
                         putRecord(DOMAIN + id, domain.name())));
     }
 
@@ -388,7 +392,11 @@ public final class PoolPlan {
                 || !weights.haveRoom(FailureDomain.HOST, 3, state.rawBytes())) {
             return List.of();
         }
-        Optional<ClusterCommand> preparation = FailureDomain.HOST.prepare(state, false, 3);
+        Optional<ClusterCommand> preparation = Stream.of(Medium.values())
+                .filter(medium -> state.map().pools().values().stream()
+                        .anyMatch(pool -> Medium.of(state.map().crushMap(), pool.crushRule()) == medium))
+                .flatMap(medium -> FailureDomain.HOST.prepare(state, medium, false, 3).stream())
+                .findFirst();
         if (preparation.isPresent()) {
             return List.of(preparation.get());
         }

@@ -27,6 +27,8 @@ public final class RetiredDisk {
     public static List<ClusterCommand> forget(int osd) {
         return List.of(
                 ClusterCommand.removeRecord(PoolPlan.OUT + osd),
+                ClusterCommand.removeRecord(DiskSize.REPORTED + osd),
+                ClusterCommand.removeRecord(DiskSize.WEIGHED + osd),
                 ClusterCommand.removeRecord(RECORDS + osd),
                 ClusterCommand.removeRecord(KnownDisk.RECORDS + osd));
     }

@@ -10,6 +10,7 @@ import io.spirula.mgr.plan.FaultTolerance;
 import io.spirula.mgr.plan.HostRecord;
 import io.spirula.mgr.plan.HostReport;
 import io.spirula.mgr.plan.LayoutPlan;
+import io.spirula.mgr.plan.MediaPlan;
 import io.spirula.mgr.plan.Overview;
 import java.io.IOException;
 import java.io.InputStream;
@@ -59,6 +60,7 @@ record StatusAndDoctorCommands(Deployment deployment, PrintStream out) {
         }
         ClusterState state = deployment.state();
         LayoutPlan.describe(state).forEach(line -> out.println("layout       " + line));
+        MediaPlan.describe(state).ifPresent(line -> out.println("media        " + line));
         if (!state.map().pools().isEmpty()) {
             out.println("survives     " + FaultTolerance.ofDisks(state).describe("disk"));
             out.println("survives     " + FaultTolerance.ofHosts(state).describe("host"));

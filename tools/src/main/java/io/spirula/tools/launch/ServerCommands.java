@@ -157,6 +157,12 @@ public final class ServerCommands {
                 description = "Only vote, in a small DIR, so that either of two machines may fail.")
         boolean isWitness;
 
+        @Option(names = "--ssd", paramLabel = "DIR", description = "Take this DIR for an SSD, whatever Linux reports.")
+        List<Path> ssds = new ArrayList<>();
+
+        @Option(names = "--hdd", paramLabel = "DIR", description = "Take this DIR for a hard disk.")
+        List<Path> hardDisks = new ArrayList<>();
+
         @Option(names = "--process-per-disk", description = "Run each OSD in a process of its own.")
         boolean hasProcessPerDisk;
 
@@ -352,6 +358,26 @@ public final class ServerCommands {
                     new ClusterSecret(RootKey.value(environment, ClusterSecret.VARIABLE)));
         }
 
+        private Map<Path, String> media() {
+            Map<Path, String> media = new TreeMap<>();
+            new TreeMap<>(Map.of("ssd", ssds, "hdd", hardDisks)).forEach((medium, paths) -> {
+                for (Path path : paths) {
+                    Path absolute = path.toAbsolutePath().normalize();
+                    if (isHome
+                            || directories.stream()
+                                    .noneMatch(one ->
+                                            one.toAbsolutePath().normalize().equals(absolute))) {
+                        throw new ConfigException(
+                                "--" + medium + " needs one of the server's disks, not '" + path + "'");
+                    }
+                    if (!media.computeIfAbsent(absolute, _ -> medium).equals(medium)) {
+                        throw new ConfigException("give '" + path + "' either --ssd or --hdd");
+                    }
+                }
+            });
+            return media;
+        }
+
         ServerOptions options(Map<String, String> environment) {
             isHome |= isWitness;
             lacksGateway |= isWitness;
@@ -408,6 +434,7 @@ public final class ServerCommands {
             }
             return new ServerOptions(
                     directories,
+                    media(),
                     isHome,
                     Optional.ofNullable(environment.get("SPIRULA_HELPER"))
                             .map(Path::of)

@@ -42,6 +42,15 @@ class ServerCommandsTest {
     }
 
     @Test
+    void aMediumIsGivenToOneOfTheDisks() {
+        assertThat(parse("--ssd", "./a/", "--hdd", "b", "a", "b", "c").media())
+                .isEqualTo(Map.of(
+                        Path.of("a").toAbsolutePath(), "ssd", Path.of("b").toAbsolutePath(), "hdd"));
+        assertThatThrownBy(() -> parse("--ssd", "d", "a")).hasMessageContaining("one of the server's disks");
+        assertThatThrownBy(() -> parse("--ssd", "a", "--hdd", "a", "a")).hasMessageContaining("either");
+    }
+
+    @Test
     void theMemoryIsASize() {
         assertThat(parse("--memory", "2147483648", "disk").directories()).containsExactly(Path.of("disk"));
         assertThatThrownBy(() -> parse("--memory", "1,5G", "disk"))

@@ -3,17 +3,11 @@ package io.spirula.simulator.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.deployment.JoinKeyNames;
-import io.spirula.common.deployment.LayoutRequest;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.maps.OsdMap;
-import io.spirula.common.maps.UpActing;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.maps.pool.PgPool;
-import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityName;
-import io.spirula.common.types.Errno;
 import io.spirula.it.support.Tier;
 import io.spirula.librados.AsyncRados;
 import io.spirula.librados.IoCtx;
@@ -22,7 +16,6 @@ import io.spirula.mgr.plan.CatchUp;
 import io.spirula.mgr.plan.ClusterCommand;
 import io.spirula.mgr.plan.ClusterState;
 import io.spirula.mgr.plan.FaultTolerance;
-import io.spirula.mgr.plan.HostReport;
 import io.spirula.mgr.plan.KnownDisk;
 import io.spirula.mgr.plan.Layout;
 import io.spirula.mgr.plan.LayoutPlan;
@@ -41,17 +34,11 @@ import io.spirula.simulator.SimOsd;
 import io.spirula.simulator.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
-import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -67,246 +54,6 @@ class ServerPlansTest {
 
     private final Simulation simulation = new Simulation(1);
 
-    /** A cluster whose OSDs wait to be added. OSD n is on host n modulo the number of hosts. */
-    private final class Site {
-        final SimCluster cluster;
-        final AsyncRados admin;
-        final List<PoolWorkload> loads = new ArrayList<>();
-
-        Site(int monitors, int osds, int hosts, Layout layout, int... first) {
-            cluster = new SimCluster(
-                    simulation,
-                    monitors,
-                    osds,
-                    hosts,
-                    new TreeMap<>(Map.of(
-                            "osd pool default size",
-                            Integer.toString(Math.min(first.length, 3)),
-                            "osd pool default min size",
-                            "0",
-                            "mgr/balancer/active",
-                            "false")));
-            cluster.osds().forEach(SimOsd::crash);
-            admin = await(cluster.connect(new SimHost(simulation, "server"))).async();
-            add(first);
-            // The dashboard would listen on a real port.
-            PoolPlan.creation(layout, true, first.length).stream()
-                    .flatMap(List::stream)
-                    .filter(command -> !command.prefix().startsWith("mgr"))
-                    .forEach(this::run);
-            if (layout.isErasure()) { // Unlike a gateway, the checked clients overwrite parts of objects.
-                run(ClusterCommand.of(
-                        "osd pool set", "pool", GatewayPools.DATA, "var", "allow_ec_overwrites", "val", "true"));
-            }
-            for (String pool : List.of(GatewayPools.DATA, GatewayPools.INDEX)) {
-                loads.add(new PoolWorkload(
-                        cluster, await(admin.ioCtx(pool)), pool(pool).isErasure()));
-                loads.getLast().fill(50);
-            }
-            loads.forEach(load -> load.sessions.getFirst().start());
-            settle();
-            assertThat(loads).allMatch(load -> load.takeWaits().operations() > 0);
-        }
-
-        void add(int... osds) {
-            for (int id : osds) {
-                SimOsd osd = cluster.osds().get(id);
-                osd.restart();
-                assertThat(simulation.runUntil(osd::isActive, PATIENCE)).isTrue();
-                run(new KnownDisk(id, cluster.osdMap().osd(id).uuid(), osd.crushHost(), "sd" + id, "/disk " + id)
-                        .register());
-            }
-        }
-
-        void run(ClusterCommand command) {
-            await(admin.monCommand(command.json(), command.input())).orThrow();
-        }
-
-        JsonNode ask(ClusterCommand command) {
-            return ClusterState.parse(await(admin.monCommand(command.json())));
-        }
-
-        /** Waits for the manager's work. The condition may step the simulation. */
-        void awaitThat(BooleanSupplier condition) {
-            for (int second = 0; !condition.getAsBoolean(); second++) {
-                assertThat(second).as(cluster::state).isLessThan(900);
-                simulation.runFor(Duration.ofSeconds(1));
-            }
-        }
-
-        /** Gives an order, and repeats it while the manager asks for that. */
-        void order(ClusterCommand command) {
-            awaitThat(() -> {
-                var result = await(admin.monCommand(command.json()));
-                return result.code() != -Errno.EAGAIN && result.orThrow().code() == 0;
-            });
-        }
-
-        /** Starts a server that does nothing but report a missing disk. */
-        void reportAbsent(KnownDisk disk) {
-            String name = HostReport.keyOf(disk.host()).toString();
-            List<String> caps = List.of("mon", "allow *", "mgr", "allow *");
-            String key = ask(ClusterCommand.of("auth get-or-create", "entity", name, "caps", caps))
-                    .at("/0/key")
-                    .asText();
-            AsyncRados server = await(cluster.clientWithoutTimeouts(new SimHost(simulation, disk.host()))
-                            .name(name)
-                            .key(key)
-                            .connectAsync())
-                    .async();
-            repeat(() -> new HostReport(
-                            disk.host(),
-                            "10.1.0.1",
-                            List.of(),
-                            new HostReport.Release("1", "1", "1"),
-                            new HostReport.Abilities(false, false, false),
-                            new TreeMap<>(),
-                            new TreeMap<>(),
-                            new TreeMap<>(),
-                            cluster.osds().get(disk.osd()).isUp() ? List.of() : List.of(disk.osd()),
-                            List.of(),
-                            HostReport.Scan.NONE,
-                            0)
-                    .send(server));
-        }
-
-        private void repeat(Runnable task) {
-            task.run();
-            cluster.later(Duration.ofSeconds(3), () -> repeat(task));
-        }
-
-        long weightOf(int osd) {
-            return Objects.requireNonNullElse(cluster.osdMap().crushMap().itemWeight(osd), 0);
-        }
-
-        /** Returns the PGs that would find too few OSDs without one. */
-        JsonNode unplacedWithout(int osd) {
-            List<String> words = List.of("osd", "crush", "reweight", "osd." + osd, "0");
-            return ask(ClusterCommand.of("what-if", "command", words)).required("unplaced_pgs");
-        }
-
-        ClusterState state() {
-            return await(ClusterState.read(admin));
-        }
-
-        void setTebibytes(int osd, double size) {
-            run(ClusterCommand.of("osd crush reweight", "name", "osd." + osd, "weight", size));
-        }
-
-        void requireCompleteMappings() {
-            OsdMap map = cluster.osdMap();
-            map.pools()
-                    .forEach((id, pool) -> assertThat(map.poolToUpActing(id))
-                            .allSatisfy(pg ->
-                                    assertThat(pg.up()).hasSize(pool.size()).doesNotContain(UpActing.NONE)));
-        }
-
-        PgPool pool(String name) {
-            return Objects.requireNonNull(cluster.osdMap().pool(cluster.osdMap().poolId(name)));
-        }
-
-        /** Runs the plans to their end, on managers that often crash between two commands. */
-        void settle() {
-            RandomGenerator random = simulation.newRandom();
-            for (int round = 0, quiet = 0; quiet < 3; round++) {
-                assertThat(round).as(cluster::state).isLessThan(200);
-                ClusterState before = state();
-                boolean isDone =
-                        PoolPlan.next(before).isEmpty() && NodePlan.next(before).isEmpty();
-                SimMonitor leader = cluster.leader();
-                if (!isDone && random.nextInt(3) == 0) {
-                    leader.afterWrites(random.nextInt(1, 20), leader::crash);
-                }
-                simulation.runFor(Duration.ofSeconds(3));
-                leader.afterWrite(() -> {});
-                if (!leader.host().isUp()) {
-                    leader.restart();
-                    simulation.runFor(Duration.ofSeconds(15));
-                }
-                before.map()
-                        .pools()
-                        .forEach((id, pool) -> assertThat(
-                                        Objects.requireNonNull(cluster.osdMap().pool(id))
-                                                .minSize())
-                                .isGreaterThanOrEqualTo(pool.minSize()));
-                boolean isClean = await(PgSummary.read(admin)).stream()
-                        .allMatch(pg -> pg.states().contains("clean"));
-                quiet = isDone && isClean ? quiet + 1 : 0;
-            }
-        }
-
-        /** Returns the state after {@link MonitorPlan} has had its way, beginning with monitors on the given disks. */
-        ClusterState withPlannedMonitors(int... first) {
-            ClusterState real = state();
-            Map<String, EntityAddr> monitors = new LinkedHashMap<>();
-            IntStream.of(first)
-                    .forEach(osd -> monitors.put(
-                            KnownDisk.monitorName(real.map().osd(osd).uuid()), EntityAddr.NONE));
-            // No server creates monitors here, so the manager passes over one disk after the other.
-            Map<String, String> records = new TreeMap<>(real.records());
-            records.keySet().removeIf(key -> key.startsWith(MonitorPlan.PASSED_OVER));
-            for (int step = 0; step < 20; step++) {
-                var state = new ClusterState(
-                        real.map(), Map.copyOf(monitors), List.copyOf(monitors.keySet()), records, Map.of(), 0);
-                MonitorPlan plan = MonitorPlan.of(state);
-                plan.addition().ifPresent(name -> monitors.put(name, EntityAddr.NONE));
-                plan.removal().ifPresent(monitors::remove);
-                assertThat(monitors.size()).isGreaterThanOrEqualTo(first.length);
-                if (monitors.equals(state.monitors())) {
-                    return state;
-                }
-            }
-            throw new AssertionError("the monitors keep moving");
-        }
-
-        /** Puts the hosts on nodes, and returns the number of OSDs that move for that. */
-        long schedule(String nodes) {
-            ClusterState before = state();
-            for (int id = 0; id < nodes.length(); id++) {
-                NodePlan.register(state(), cluster.osds().get(id).crushHost(), nodes.substring(id, id + 1))
-                        .ifPresent(this::run);
-            }
-            settle();
-            requireCompleteMappings();
-            ClusterState after = state();
-            return IntStream.range(0, nodes.length())
-                    .filter(osd -> !before.hostOf(osd).equals(after.hostOf(osd)))
-                    .count();
-        }
-
-        /** Pins a layout, and returns its pool once the manager has asked the gateways to use it. */
-        PgPool change(Layout layout) {
-            String name = LayoutPlan.of(state(), layout).pool();
-            LayoutPlan.pin(state(), layout).forEach(this::run);
-            awaitThat(() -> LayoutRequest.pending(cluster.osdMap()).isPresent());
-            assertThat(LayoutRequest.pending(cluster.osdMap()).orElseThrow().pool())
-                    .isEqualTo(name);
-            return pool(name);
-        }
-
-        /** Answers the manager's request as gateways do. */
-        void answerAsGateways() {
-            LayoutRequest request = LayoutRequest.pending(cluster.osdMap()).orElseThrow();
-            await(GatewayPools.publishDefaultDataPool(admin, request.pool()));
-            await(GatewayPools.publishDone(admin, request));
-        }
-
-        Optional<String> lack(CatchUp server) {
-            return await(server.check(admin, state()));
-        }
-
-        void readAll() {
-            loads.forEach(load -> load.sessions.getFirst().stop());
-            assertThat(simulation.runUntil(
-                            () -> loads.stream()
-                                    .allMatch(load -> load.sessions.getFirst().isIdle()),
-                            PATIENCE))
-                    .as(cluster::state)
-                    .isTrue();
-            loads.forEach(PoolWorkload::readAll);
-        }
-    }
-
     private <T> T await(CompletableFuture<T> future) {
         return simulation.await(future, PATIENCE);
     }
@@ -314,7 +61,7 @@ class ServerPlansTest {
     @Test
     void oneHostGrowsToFourAndIsLost() {
         int[] first = {0, 4, 8, 12};
-        Site site = new Site(1, 13, 4, CODE, first);
+        ServerSite site = new ServerSite(simulation, 1, 13, 4, CODE, first);
         List<FaultTolerance> hosts = new ArrayList<>();
         for (int[] further : new int[][] {{1, 2}, {5, 6}, {3}}) {
             site.add(further);
@@ -335,7 +82,7 @@ class ServerPlansTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theUsableSpaceDoesNotGrowWhenADirectoryFails(boolean hasLargeDevice) {
-        Site site = new Site(1, 4, 1, CODE, 0, 1, 2, 3);
+        ServerSite site = new ServerSite(simulation, 1, 4, 1, CODE, 0, 1, 2, 3);
         for (KnownDisk disk : site.state().disks()) {
             boolean isLarge = hasLargeDevice && disk.osd() == 3;
             site.run(new KnownDisk(disk.osd(), disk.uuid(), disk.host(), isLarge ? "sdb" : "sda", disk.path())
@@ -357,7 +104,7 @@ class ServerPlansTest {
 
     @Test
     void aPoolThatIsCreatedWhileTheOthersGetACopyGetsItToo() {
-        Site site = new Site(1, 2, 1, Layout.THREE_COPIES, 0);
+        ServerSite site = new ServerSite(simulation, 1, 2, 1, Layout.THREE_COPIES, 0);
         site.add(1);
         assertThat(simulation.runUntil(
                         () -> site.cluster.osdMap().pools().values().stream().anyMatch(pool -> pool.size() == 2),
@@ -370,7 +117,7 @@ class ServerPlansTest {
 
     @Test
     void podsOnOneNodeShareAHostIfThereAreEnoughNodes() {
-        Site site = new Site(1, 5, 5, Layout.THREE_COPIES, 0, 1, 2, 3, 4);
+        ServerSite site = new ServerSite(simulation, 1, 5, 5, Layout.THREE_COPIES, 0, 1, 2, 3, 4);
         assertThat(site.schedule("abcde")).isZero();
         assertThat(site.schedule("fbcde")).as("a pod alone on another node").isZero();
         assertThat(site.schedule("aaabb")).as("too few nodes").isZero();
@@ -387,7 +134,7 @@ class ServerPlansTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aDiskInWhosePlaceIsANewOneGoesOnlyWhenItsDataIsRebuilt(boolean returns) {
-        Site site = new Site(1, 4, 3, Layout.THREE_COPIES, 0, 1, 2);
+        ServerSite site = new ServerSite(simulation, 1, 4, 3, Layout.THREE_COPIES, 0, 1, 2);
         List<SimOsd> osds = site.cluster.osds();
         KnownDisk old = site.state().disks().getFirst();
         osds.getFirst().crash();
@@ -430,7 +177,8 @@ class ServerPlansTest {
     void aRollingRestartThatWaitsForEachServerNeverPausesAPg(String text) {
         Layout layout = Layout.parse(text);
         int hosts = layout.size();
-        Site site = new Site(1, hosts, hosts, layout, IntStream.range(0, hosts).toArray());
+        ServerSite site = new ServerSite(
+                simulation, 1, hosts, hosts, layout, IntStream.range(0, hosts).toArray());
         List<SimOsd> osds = site.cluster.osds();
         List<CatchUp> servers =
                 osds.stream().map(osd -> new CatchUp(osd.crushHost())).toList();
@@ -457,7 +205,7 @@ class ServerPlansTest {
 
     @Test
     void smallDisksAndHostsGetTheirShardsOnceTheDataFits() {
-        Site site = new Site(1, 13, 4, CODE, 0, 4, 8, 12);
+        ServerSite site = new ServerSite(simulation, 1, 13, 4, CODE, 0, 4, 8, 12);
         IntStream.of(0, 4, 8, 12).forEach(osd -> site.setTebibytes(osd, osd == 0 ? 0.2 : 10.5));
         site.settle();
         site.requireCompleteMappings();
@@ -487,7 +235,7 @@ class ServerPlansTest {
 
     @Test
     void aDiskWhoseMonitorNeverJoinsLetsTheOthersGoFirst() {
-        Site site = new Site(1, 2, 1, Layout.THREE_COPIES, 0, 1);
+        ServerSite site = new ServerSite(simulation, 1, 2, 1, Layout.THREE_COPIES, 0, 1);
         site.readAll();
         List<String> monitors =
                 site.state().disks().stream().map(KnownDisk::monitor).toList();
@@ -499,7 +247,7 @@ class ServerPlansTest {
 
     @Test
     void oneDiskGrowsToThreeCopies() {
-        Site site = new Site(1, 3, 1, Layout.THREE_COPIES, 0);
+        ServerSite site = new ServerSite(simulation, 1, 3, 1, Layout.THREE_COPIES, 0);
         site.add(1);
         site.settle();
         assertThat(site.pool(GatewayPools.DATA).minSize()).isEqualTo(2);
@@ -515,7 +263,7 @@ class ServerPlansTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aRemovedDiskTakesNoCopyWithIt(boolean isDead) {
-        Site site = new Site(1, 4, 1, Layout.THREE_COPIES, 0, 1, 2, 3);
+        ServerSite site = new ServerSite(simulation, 1, 4, 1, Layout.THREE_COPIES, 0, 1, 2, 3);
         List<SimOsd> osds = site.cluster.osds();
         KnownDisk disk = site.state().disks().getLast();
         if (isDead) {
@@ -551,7 +299,7 @@ class ServerPlansTest {
 
     @Test
     void aHostInMaintenanceIsNamedAndMarkedOutOnlyAfterwards() {
-        Site site = new Site(1, 4, 4, Layout.THREE_COPIES, 0, 1, 2, 3);
+        ServerSite site = new ServerSite(simulation, 1, 4, 4, Layout.THREE_COPIES, 0, 1, 2, 3);
         site.readAll();
         String host = site.cluster.osds().getLast().crushHost();
         site.run(ClusterCommand.of("config set", "who", "mon", "name", "mon_osd_down_out_interval", "value", "30"));
@@ -575,7 +323,7 @@ class ServerPlansTest {
 
     @Test
     void halfOfTheDisksKnowEveryDecisionAndEveryWrite() {
-        Site site = new Site(4, 4, 1, CODE, 0, 1, 2, 3);
+        ServerSite site = new ServerSite(simulation, 4, 4, 1, CODE, 0, 1, 2, 3);
         site.run(ClusterCommand.of( // The checked clients are no gateways, which could write to the handoff pool.
                 "osd pool application enable",
                 "pool",
@@ -618,7 +366,7 @@ class ServerPlansTest {
 
     @Test
     void aRecoveryFromAnOutdatedDiskGivesNothingUp() {
-        Site site = new Site(1, 4, 1, CODE, 0, 1, 2, 3);
+        ServerSite site = new ServerSite(simulation, 1, 4, 1, CODE, 0, 1, 2, 3);
         site.cluster.osds().getFirst().crash();
         site.loads.forEach(load -> load.fill(100));
         site.cluster.osds().subList(2, 4).forEach(SimOsd::crash);
@@ -683,8 +431,17 @@ class ServerPlansTest {
     }
 
     @Test
+    void oneMachineGetsAWiderCodeThanItsFirst() {
+        ServerSite site = new ServerSite(simulation, 1, 6, 1, CODE, 0, 1, 2, 3);
+        site.readAll();
+        site.add(4, 5);
+        assertThat(site.change(new Layout(3, 2)).size()).isEqualTo(5);
+        site.requireCompleteMappings();
+    }
+
+    @Test
     void aLayoutMustFitTheDisksAndHostsAndGivesTheIndexItsCopies() {
-        Site site = new Site(1, 9, 4, Layout.THREE_COPIES, 0, 1, 2);
+        ServerSite site = new ServerSite(simulation, 1, 9, 4, Layout.THREE_COPIES, 0, 1, 2);
         site.readAll();
         Layout wide = Layout.parse("4+3");
         assertThatThrownBy(() -> LayoutPlan.of(site.state(), wide))
@@ -721,7 +478,7 @@ class ServerPlansTest {
 
     @Test
     void theProfilesOfAnEarlierReleaseDoNotPreventALayout() {
-        Site site = new Site(1, 4, 1, Layout.THREE_COPIES, 0, 1, 2, 3);
+        ServerSite site = new ServerSite(simulation, 1, 4, 1, Layout.THREE_COPIES, 0, 1, 2, 3);
         site.readAll();
         List<String> earlier = List.of("k=2", "m=2", "crush-failure-domain=osd");
         site.run(ClusterCommand.of("osd erasure-code-profile set", "name", "server-2-2", "profile", earlier));
@@ -732,7 +489,7 @@ class ServerPlansTest {
 
     @Test
     void thePoolOfANewLayoutKeepsTheCompressionAndTheQuota() {
-        Site site = new Site(1, 4, 1, Layout.THREE_COPIES, 0, 1, 2, 3);
+        ServerSite site = new ServerSite(simulation, 1, 4, 1, Layout.THREE_COPIES, 0, 1, 2, 3);
         site.readAll();
         String old = GatewayPools.DATA;
         site.run(ClusterCommand.of("osd pool set", "pool", old, "var", "compression_mode", "val", "force"));

@@ -244,6 +244,7 @@ final class SpaceUsageTracker {
 
     private void measured(MeasuredSpaceUsage now, long covered) {
         measured = now;
+        store.space().growTo(devices.blocks());
         measuring = false;
         lacksDescriptors = false;
         unmeasuredBytes -= covered;

@@ -49,7 +49,9 @@ final class RealStoreDevices implements StoreDevices {
     private final @Nullable SpaceReserveFile dataReserve;
 
     private final BlockFile data;
-    private final long dataBytes;
+
+    /** The largest size that the data device has had. A file system may grow while it is mounted. */
+    private volatile long dataBytes;
 
     /** The file system of the data files; null for a raw device. */
     private final @Nullable FileStore dataDisk;
@@ -242,6 +244,7 @@ final class RealStoreDevices implements StoreDevices {
             if (!(data instanceof FileBackedDataDevice files) || dataDisk == null) {
                 return new SpaceUsage(dataBytes, null, metadata, Math.max(0, available));
             }
+            dataBytes = Math.max(dataBytes, Math.min(options.blockBytes(), dataDisk.getTotalSpace()));
             long forReplay = dataReserve == null ? 0 : Math.max(0, replayBytes() - dataReserve.bytes());
             long free = sharesDisk ? available : dataDisk.getUsableSpace() - dataBytes / 256 - forReplay;
             long harmless = Math.max(0, sharesDisk ? usable - forWrites - startBytes() / 2 : free);

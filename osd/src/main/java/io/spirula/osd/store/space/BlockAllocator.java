@@ -45,7 +45,7 @@ public final class BlockAllocator {
 
     private final NonBlockingDatabaseReader reads;
     private final int regionPages;
-    private final long blocks;
+    private long blocks;
     private final FreeSpaceIndex regions;
     private final DecodedValueCache<Long, RefcountPage> pages;
     private final Map<Long, BitSet> withheld = new HashMap<>();
@@ -106,6 +106,14 @@ public final class BlockAllocator {
         } catch (StoreException e) {
             e.requireDamage();
             throw new DamagedRefcountsException(e);
+        }
+    }
+
+    /** Lets allocations use a device that has grown. An allocator without blocks gets none. */
+    public void growTo(long count) {
+        if (blocks > 0 && count > blocks) {
+            blocks = count;
+            regions.growTo(Math.toIntExact(Math.ceilDiv(count, (long) regionPages * PAGE)));
         }
     }
 
