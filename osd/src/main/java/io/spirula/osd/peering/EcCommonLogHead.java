@@ -17,6 +17,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -98,9 +99,9 @@ record EcCommonLogHead(
     }
 
     /**
-     * Returns the infos without the settled versions that too few shards have reached. A read-only PG may have noted
-     * such a version on only some members, and then has shown it to nobody. Others without that note may have peered
-     * since, and undone the write. The note stays if the write may have been acknowledged, and undoing it is no help.
+     * Returns the infos with each settled version lowered to one that enough shards may have reached. A read-only PG
+     * may have noted a version on only some members, and others may have undone the write since. The note stays if a
+     * single reverted disk explains it, because the write may then have been acknowledged.
      *
      * @param unheard a shard for each position that has not answered, and may have every write
      */
@@ -110,29 +111,30 @@ record EcCommonLogHead(
             RedundancyScheme redundancy,
             Set<PgShard> restarted,
             List<PgShard> unheard) {
+        SortedMap<PgShard, EVersion> lacked = new TreeMap<>();
+        candidates.forEach((member, info) -> lacked.put(
+                member, EcPartialWrites.firstLacked(log.entries().stream(), info.lastUpdate(), member.shard())));
+        Function<EVersion, List<PgShard>> lacking = version -> lacked.entrySet().stream()
+                .filter(e -> e.getValue().compareTo(version) <= 0)
+                .map(Map.Entry::getKey)
+                .toList();
+        Predicate<EVersion> mayStay = version -> {
+            List<PgShard> without = lacking.apply(version);
+            List<PgShard> mayHave = new ArrayList<>(candidates.keySet());
+            mayHave.removeAll(without);
+            mayHave.addAll(unheard);
+            return redundancy.isRecoverable(mayHave) || without.size() <= 1 && restarted.containsAll(without);
+        };
         SortedMap<PgShard, PgInfo> result = new TreeMap<>(candidates);
-        result.replaceAll((_, noted) -> {
-            List<PgShard> mayHave = new ArrayList<>(unheard);
-            List<PgShard> withoutNote = new ArrayList<>();
-            boolean isUnacknowledged = false;
-            for (Map.Entry<PgShard, PgInfo> e : candidates.entrySet()) {
-                EVersion lacked = EcPartialWrites.firstLacked(
-                        log.entries().stream(),
-                        e.getValue().lastUpdate(),
-                        e.getKey().shard());
-                if (lacked.compareTo(noted.settled()) > 0) {
-                    mayHave.add(e.getKey());
-                } else {
-                    isUnacknowledged |= !restarted.contains(e.getKey());
-                }
-                if (e.getValue().settled().compareTo(noted.settled()) < 0) {
-                    withoutNote.add(e.getKey());
-                }
-            }
-            return !redundancy.isRecoverable(mayHave) && (isUnacknowledged || redundancy.isRecoverable(withoutNote))
-                    ? noted.toBuilder().settled(EVersion.ZERO).build()
-                    : noted;
-        });
+        result.replaceAll((_, info) -> mayStay.test(info.settled())
+                ? info
+                : info.toBuilder()
+                        .settled(log.entries().reversed().stream()
+                                .map(PgLogEntry::version)
+                                .filter(version -> version.compareTo(info.settled()) < 0 && mayStay.test(version))
+                                .findFirst()
+                                .orElse(EVersion.ZERO))
+                        .build());
         return result;
     }
 

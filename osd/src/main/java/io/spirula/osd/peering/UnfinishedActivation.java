@@ -43,11 +43,12 @@ final class UnfinishedActivation {
     }
 
     /**
-     * Returns whether a member has missed an activation, no shard has a write of it, and a read-only interval followed.
+     * Returns whether a member has missed an activation, no shard has a write of it, and the PG has been read-only
+     * since the last complete one.
      */
     private static boolean isOverruled(
             SortedMap<PgShard, PgInfo> infos, PastIntervals past, int activation, int completed) {
-        return past.intervals().stream().anyMatch(later -> later.isReadOnly() && later.first() > activation)
+        return past.intervals().stream().anyMatch(interval -> interval.isReadOnly() && interval.last() >= completed)
                 && infos.values().stream().allMatch(info -> info.lastUpdate().epoch() < activation)
                 && past.intervals().stream()
                         .filter(interval -> interval.first() <= activation && activation <= interval.last())

@@ -173,4 +173,11 @@ class EcCommonLogHeadTest {
         unheard = List.of(new PgShard(3, 3));
         assertThat(kept(settled, older, older, 0)).isEqualTo(settled);
     }
+
+    @Test
+    void afterAReadOnlyIntervalTheSettledWritesStayThatCanBeRestored() {
+        settled = TAIL + 3;
+        unheard = List.of();
+        assertThat(kept(TAIL + 3, TAIL + 2, TAIL + 1, TAIL + 1)).isEqualTo(TAIL + 2);
+    }
 }

@@ -115,11 +115,16 @@ class ReadOnlyPeeringTest {
     }
 
     /** Cuts the first machine off while it settles the write for a reader, and lets the others undo the write. */
-    private void settleOnOneMachine() {
+    private void settleOnOneMachine(boolean reboots) {
         first.forEach(osd -> cluster.isolate(osd, true));
         CompletableFuture<Bytes> read = reader.read(NAME, 0, OLD.size());
         third.forEach(SimOsd::restart);
         assertThat(await(read)).isEqualTo(OLD);
+        if (reboots) {
+            second.forEach(SimOsd::crash);
+            second.forEach(SimOsd::restart);
+            simulation.runFor(UNTIL_PEERED);
+        }
     }
 
     /** Lets only the primary activate a writable interval, and then switches its machine off. */
@@ -157,20 +162,16 @@ class ReadOnlyPeeringTest {
     @ValueSource(booleans = {false, true})
     void aWriteThatOnlySomeShardsHaveSettledIsUndone(boolean reboots) {
         writeToTwoMachines();
-        settleOnOneMachine();
-        if (reboots) {
-            second.forEach(SimOsd::crash);
-            second.forEach(SimOsd::restart);
-            simulation.runFor(UNTIL_PEERED);
-        }
+        settleOnOneMachine(reboots);
         cluster.network().heal();
         assertCleanWith(OLD);
     }
 
-    @Test
-    void theShardsThatHaveSettledItStillHelpAfterTheLossOfADisk() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theShardsThatHaveSettledItStillHelpAfterTheLossOfADisk(boolean reboots) {
         writeToTwoMachines();
-        settleOnOneMachine();
+        settleOnOneMachine(reboots);
         third.getLast().crash();
         cluster.network().heal();
         simulation.runFor(UNTIL_PEERED);
