@@ -44,6 +44,7 @@ class HangingDiskTest {
         await("the pool is clean", cluster::isClean, PATIENCE);
         await(write("before"));
         simulation.runFor(Duration.ofSeconds(30)); // By now, all OSDs have received heartbeats from each other.
+        await(write("awake")); // An idle disk would get more time.
         PgId pg = new PgId(pool.poolId(), 0);
         primary = cluster.osds().get(cluster.osdMap().pgToUpActing(pg).actingPrimary());
     }

@@ -43,7 +43,7 @@ class GatewaySimulationTest {
 
     @Test
     void threeMachinesWriteThroughAnOutageAndChangeTheirLayout() {
-        assertThat(SimulatorTest.run(1, SETTINGS.with("--machines", "3")).faults())
-                .containsKey(ClusterRun.HANDED_OFF);
+        RunSettings settings = SETTINGS.with("--machines", "3").with("--nemeses", "reboot-machine,mark-down");
+        assertThat(SimulatorTest.run(1, settings).faults()).containsKey(ClusterRun.HANDED_OFF);
     }
 }
