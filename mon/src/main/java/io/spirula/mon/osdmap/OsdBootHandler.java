@@ -115,7 +115,7 @@ final class OsdBootHandler {
             return "it belongs to another cluster or number";
         } else if (session.addrs().isEmpty()) {
             return "it has no address";
-        } else if ((osdmap.pendingMap().flags() & OsdMapFlag.READ_ONLY_PGS) != 0
+        } else if ((map.flags() & OsdMapFlag.READ_ONLY_PGS) != 0
                 && DaemonMetadata.refusal(m.metadata()) == null
                 && DaemonMetadata.lacks(GatedFormat.READ_ONLY_PGS, m.metadata())) {
             return "it runs release 0.2, and all other OSDs have been upgraded: upgrade it, too";
