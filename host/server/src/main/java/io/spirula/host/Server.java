@@ -44,7 +44,7 @@ public final class Server {
     /** The time after which a start no longer waits for slow disks, and is reported although S3 does not answer. */
     private static final Duration START = Duration.ofSeconds(30);
 
-    /** That time for a new cluster, whose first layout would otherwise suit only some of the disks. */
+    /** The longest wait for the disks of a new cluster, whose first layout would otherwise suit only some of them. */
     private static final Duration FIRST_START = Duration.ofMinutes(2);
 
     private final ServerOptions options;

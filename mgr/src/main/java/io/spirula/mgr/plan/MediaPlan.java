@@ -144,8 +144,11 @@ public final class MediaPlan {
 
     /** Returns the commands that give all disks bulk data again, if the hard disks no longer suffice. */
     public static List<ClusterCommand> ending(ClusterState state) {
+        if (!areSeparate(state)) {
+            return List.of();
+        }
         HostWeights all = HostWeights.of(state, Medium.ANY);
-        if (!areSeparate(state) || !all.isComplete()) {
+        if (!all.isComplete()) {
             return List.of();
         }
         OsdMap map = state.map();

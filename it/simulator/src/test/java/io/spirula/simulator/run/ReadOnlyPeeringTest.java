@@ -127,7 +127,7 @@ class ReadOnlyPeeringTest {
         }
     }
 
-    /** Lets only the primary activate a writable interval, and then switches its machine off. */
+    /** Cuts the primary off so that it activates a writable interval alone, and then switches its machine off. */
     private void activateOnlyOn(List<SimOsd> machine) {
         PlacementGroup[] primary = {null};
         assertThat(simulation.runUntil(

@@ -109,7 +109,7 @@ public final class BlockAllocator {
         }
     }
 
-    /** Lets allocations use a device that has grown. An allocator without blocks gets none. */
+    /** Extends the allocator to a device that has grown. An allocator without blocks gets none. */
     public void growTo(long count) {
         if (blocks > 0 && count > blocks) {
             blocks = count;
