@@ -115,7 +115,11 @@ public final class VaultTransit implements Kms {
      * @throws ConfigException if an option is missing or invalid
      */
     public static VaultTransit of(Config config) {
-        VaultTransit vault = new VaultTransit(config, TIMEOUT);
+        return of(config, TIMEOUT);
+    }
+
+    static VaultTransit of(Config config, Duration timeout) {
+        VaultTransit vault = new VaultTransit(config, timeout);
         if (vault.tokenFile != null) {
             new VaultTokenRenewal(vault).start(vault.mount + " " + vault.tokenFile);
         }

@@ -12,6 +12,7 @@ import io.spirula.common.env.Futures;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +41,10 @@ public final class WrappingKey {
             "(?<label>(none|key|vault):[\\w.-]*:)" + "(?<hex>[0-9a-f]{64}|[0-9a-f]{80})(:(?<ciphertext>\\S+))?");
 
     private static final Pattern VERSION = Pattern.compile("vault:v(\\d{1,9}):[^:]*$");
+
+    /** Longer than a request's wait for Vault, because a start fails with this call, and a starting machine is busy. */
+    private static final Duration VAULT_TIMEOUT = Duration.ofMinutes(1);
+
     private static final Logger LOG = LoggerFactory.getLogger(WrappingKey.class);
 
     private final List<Source> sources;
@@ -150,7 +155,7 @@ public final class WrappingKey {
             return new Local(KeyFile.read(Path.of(directory, name)));
         }
         if (entry.startsWith("vault:") && Kms.KEY_NAME.matcher(name).matches()) {
-            return new Remote(VaultTransit.of(config), name);
+            return new Remote(VaultTransit.of(config, VAULT_TIMEOUT), name);
         }
         // The message omits the entry, which may be a key that was given by mistake.
         throw new ConfigException(

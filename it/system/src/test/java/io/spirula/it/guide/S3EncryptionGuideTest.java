@@ -114,7 +114,11 @@ class S3EncryptionGuideTest {
     }
 
     private void await(String commands, String text) {
-        Await.that(text, Duration.ofMinutes(3), () -> run(commands), said -> said.contains(text));
+        try {
+            Await.that(text, Duration.ofMinutes(3), () -> run(commands), said -> said.contains(text));
+        } catch (AssertionError e) {
+            throw new AssertionError(e.getMessage() + "\n" + run("tail -n 8 *.log"), e);
+        }
     }
 
     private String startGateway(String zone, String options) {
