@@ -122,6 +122,7 @@ record EcCommonLogHead(
             List<PgShard> without = lacking.apply(version);
             List<PgShard> mayHave = new ArrayList<>(candidates.keySet());
             mayHave.removeAll(without);
+            mayHave.removeIf(member -> mayLackData(Objects.requireNonNull(candidates.get(member)), version));
             mayHave.addAll(unheard);
             return redundancy.isRecoverable(mayHave) || without.size() <= 1 && restarted.containsAll(without);
         };
@@ -136,6 +137,13 @@ record EcCommonLogHead(
                                 .orElse(EVersion.ZERO))
                         .build());
         return result;
+    }
+
+    /** Returns whether a shard may have got a write's entry from peering. One that has noted the write counts. */
+    private static boolean mayLackData(PgInfo info, EVersion version) {
+        return info.hasMissing()
+                && info.lastComplete().compareTo(version) < 0
+                && info.settled().compareTo(version) < 0;
     }
 
     /**

@@ -185,11 +185,12 @@ record PrimaryPeering(PgPeeringData core, PgActivation activation) {
             return null;
         }
         SortedMap<PgShard, PgInfo> infos = core.allInfos();
-        TreeMap<PgShard, PgInfo> restarted = new TreeMap<>(ActingSetChoice.candidates(infos));
+        SortedMap<PgShard, PgInfo> lastActive = ActingSetChoice.candidates(infos);
+        TreeMap<PgShard, PgInfo> restarted = new TreeMap<>(lastActive);
         restarted
                 .entrySet()
                 .removeIf(e -> core.map.upFrom(e.getKey().osd()) <= e.getValue().lastEpochStarted());
-        SortedMap<PgShard, PgInfo> candidates = candidates(prior, infos, log, restarted.keySet());
+        SortedMap<PgShard, PgInfo> candidates = candidates(prior, lastActive, log, restarted.keySet());
         EcCommonLogHead head =
                 EcCommonLogHead.of(candidates, authority, log, redundancy, restarted.keySet(), core.map.minSize());
         PriorSet absent = waitingForAll(prior).waitingForReplaced(core.map);
@@ -218,8 +219,7 @@ record PrimaryPeering(PgPeeringData core, PgActivation activation) {
 
     /** Returns the shards of the last active interval, with the infos from which the common head is chosen. */
     private SortedMap<PgShard, PgInfo> candidates(
-            PriorSet prior, SortedMap<PgShard, PgInfo> infos, PgLogSlice log, Set<PgShard> restarted) {
-        SortedMap<PgShard, PgInfo> candidates = ActingSetChoice.candidates(infos);
+            PriorSet prior, SortedMap<PgShard, PgInfo> candidates, PgLogSlice log, Set<PgShard> restarted) {
         if (core.readOnlyIntervals().findAny().isEmpty()) {
             return candidates;
         }

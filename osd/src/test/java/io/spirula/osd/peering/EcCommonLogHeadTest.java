@@ -36,6 +36,9 @@ class EcCommonLogHeadTest {
     /** The shards that entries skip, by the entry's number. */
     private final Map<Long, BitSet> skipped = new TreeMap<>();
 
+    /** The last entries whose data some shards have, although their logs go on. */
+    private final Map<Integer, Long> complete = new TreeMap<>();
+
     private final Set<PgShard> restarted = new TreeSet<>();
 
     private int minSize = 3;
@@ -70,8 +73,8 @@ class EcCommonLogHeadTest {
                 PgInfo info = PgInfo.empty(new ShardPgId(new PgId(1, 3), shard)).toBuilder()
                         .logTail(v(TAIL))
                         .lastUpdate(v(heads[shard]))
-                        .lastComplete(v(heads[shard]))
-                        .settled(v(Math.min(settled, heads[shard])))
+                        .lastComplete(v(complete.getOrDefault(shard, heads[shard])))
+                        .settled(v(Math.min(settled, complete.getOrDefault(shard, heads[shard]))))
                         .build();
                 infos.put(new PgShard(shard, shard), info);
             }
@@ -179,5 +182,16 @@ class EcCommonLogHeadTest {
         settled = TAIL + 3;
         unheard = List.of();
         assertThat(kept(TAIL + 3, TAIL + 2, TAIL + 1, TAIL + 1)).isEqualTo(TAIL + 2);
+    }
+
+    @Test
+    void aShardWithOnlyTheLogEntryDoesNotKeepASettledWrite() {
+        settled = TAIL + 2;
+        long older = TAIL + 1;
+        unheard = List.of();
+        complete.put(1, older);
+        assertThat(kept(settled, settled, older, older)).isEqualTo(older);
+        assertThat(kept(settled, settled, settled, older)).isEqualTo(settled);
+        assertThat(kept(settled, settled)).as("if no shard has undone it").isEqualTo(settled);
     }
 }

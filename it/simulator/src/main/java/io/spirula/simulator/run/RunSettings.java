@@ -50,7 +50,7 @@ public record RunSettings(
     RunSettings withoutOthers() {
         TreeMap<RunOption, Integer> all = new TreeMap<>(numbers);
         if (has(RunOption.MACHINES)) {
-            all.putAll(SimMachines.settings(get(RunOption.MACHINES, 0)));
+            all.putAll(SimMachines.settings(get(RunOption.MACHINES, 0), get(RunOption.CODING_SHARDS, 2)));
         }
         if (get(RunOption.GATEWAYS, 0) > 0) {
             Map.of(RunOption.CLIENTS, 1, RunOption.OBJECTS, 2, RunOption.OPERATIONS, 10)

@@ -66,22 +66,23 @@ final class SimMachines {
         return machines == 3 ? 4 : 2;
     }
 
-    /** Returns the settings that follow from the number of machines. */
-    static Map<RunOption, Integer> settings(int machines) {
-        if (machines > 3) {
-            throw new IllegalArgumentException("--machines takes 1, 2 or 3");
+    /** Returns the settings that follow from the number of machines, and from the RADOS clients' parity shards. */
+    static Map<RunOption, Integer> settings(int machines, int parity) {
+        int disks = dataShards(machines) + 2;
+        if (machines > 3 || parity < 2 || parity > disks - 2) {
+            throw new IllegalArgumentException("--machines takes 1, 2 or 3, and a code of at least 2+2 on their disks");
         }
         return Map.of(
                 RunOption.HOSTS,
                 machines,
                 RunOption.OSDS,
-                dataShards(machines) + 2,
+                disks,
                 RunOption.MONITORS,
                 3,
                 RunOption.DATA_SHARDS,
-                dataShards(machines),
+                disks - parity,
                 RunOption.CODING_SHARDS,
-                2);
+                parity);
     }
 
     private AsyncRados rados() {
