@@ -13,6 +13,7 @@ import io.spirula.mgr.plan.ClusterState;
 import io.spirula.mgr.plan.DiskRemoval;
 import io.spirula.mgr.plan.HostRecord;
 import io.spirula.mgr.plan.KnownDisk;
+import io.spirula.mgr.plan.MediaPlan;
 import io.spirula.mgr.plan.RetiredDisk;
 import io.spirula.mgr.plan.SupersededDisk;
 import java.time.Duration;
@@ -222,17 +223,12 @@ record DiskRemovalJob(Inventory inventory) {
 
     /** Returns the commands that give a running successor the class that it needs. */
     private List<ClusterCommand> inheritClass(DiskRemoval removal) {
-        List<ClusterCommand> commands = new ArrayList<>();
-        selectedClass(removal.osd())
-                .ifPresent(name -> state().osdOf(Uuid.parse(removal.successor())).stream()
-                        .filter(osd -> inventory.map().isUp(osd)
-                                && !name.equals(inventory.map().crushMap().itemClass(osd)))
-                        .forEach(osd -> {
-                            commands.add(forgetClass(osd));
-                            commands.add(ClusterCommand.of(
-                                    "osd crush set-device-class", "class", name, "ids", List.of("osd." + osd)));
-                        }));
-        return commands;
+        return selectedClass(removal.osd()).stream()
+                .flatMap(name -> state().osdOf(Uuid.parse(removal.successor())).stream()
+                        .filter(inventory.map()::isUp)
+                        .boxed()
+                        .flatMap(osd -> MediaPlan.classify(state(), osd, name).stream()))
+                .toList();
     }
 
     private static ClusterCommand giveUp(String prefix, int osd) {

@@ -3,6 +3,7 @@ package io.spirula.mgr.plan;
 import io.spirula.common.types.Uuid;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** The size of the file system under an OSD. Its server reports it, and the manager lets the CRUSH weight follow. */
 public record DiskSize(int osd, Uuid uuid, long bytes) {
@@ -17,12 +18,15 @@ public record DiskSize(int osd, Uuid uuid, long bytes) {
     /** A weight below this part of the size, or above the size, is the operator's. A store reserves some space. */
     private static final double LEAST_OWN_WEIGHT = 0.6;
 
+    private static final Pattern BYTES = Pattern.compile("[0-9]{1,18}");
+
     private static Optional<DiskSize> read(ClusterState state, String records, int osd) {
         String prefix = state.map().osd(osd).uuid() + " ";
         return Optional.ofNullable(state.records().get(records + osd))
-                .filter(text -> text.matches(prefix + "[0-9]{1,18}"))
-                .map(text -> new DiskSize(
-                        osd, state.map().osd(osd).uuid(), Long.parseLong(text.substring(prefix.length()))));
+                .filter(text -> text.startsWith(prefix))
+                .map(text -> text.substring(prefix.length()))
+                .filter(BYTES.asMatchPredicate())
+                .map(bytes -> new DiskSize(osd, state.map().osd(osd).uuid(), Long.parseLong(bytes)));
     }
 
     private ClusterCommand store(String records) {

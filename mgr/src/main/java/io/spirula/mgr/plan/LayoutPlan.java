@@ -43,7 +43,7 @@ public record LayoutPlan(ClusterState state, Layout layout, String pool) {
     private static final double WORTH_A_MOVE = 1.1;
 
     /** The part of a new layout's space that the data may fill, which is the default backfillfull ratio. */
-    private static final double FULLEST = 0.9;
+    static final double FULLEST = 0.9;
 
     /**
      * Returns the plan for a layout.

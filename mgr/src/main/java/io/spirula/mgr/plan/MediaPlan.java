@@ -42,9 +42,6 @@ public final class MediaPlan {
     /** The factor by which SSDs must be larger to get bulk data again. */
     private static final int OUTGROWN = 2;
 
-    /** The part of the hard disks that the data may fill, which is the default backfillfull ratio. */
-    private static final double FULLEST = 0.9;
-
     private MediaPlan() {}
 
     static boolean areSeparate(ClusterState state) {
@@ -80,9 +77,13 @@ public final class MediaPlan {
 
     /** Returns the commands that correct the class of an OSD. A new one sets its own when it starts. */
     public static List<ClusterCommand> reclassify(ClusterState state, int osd, String medium) {
-        String present = state.map().crushMap().itemClass(osd);
+        return state.map().crushMap().itemClass(osd) == null ? List.of() : classify(state, osd, medium);
+    }
+
+    /** Returns the commands that give an OSD a class. */
+    public static List<ClusterCommand> classify(ClusterState state, int osd, String medium) {
         List<String> ids = List.of("osd." + osd);
-        return present == null || present.equals(medium)
+        return medium.equals(state.map().crushMap().itemClass(osd))
                 ? List.of()
                 : List.of(
                         ClusterCommand.of("osd crush rm-device-class", "ids", ids),
@@ -133,7 +134,7 @@ public final class MediaPlan {
         HostWeights hard = HostWeights.of(state, Medium.HARD_DISKS);
         return state.map().pools().values().stream()
                 .allMatch(pool -> capacity(state, hard, pool).stream()
-                        .allMatch(bytes -> bytes > 0 && state.rawBytes() <= FULLEST * bytes));
+                        .allMatch(bytes -> bytes > 0 && state.rawBytes() <= LayoutPlan.FULLEST * bytes));
     }
 
     /** Returns the raw bytes that a pool could fill on some disks, or nothing if it has a rule of the operator. */

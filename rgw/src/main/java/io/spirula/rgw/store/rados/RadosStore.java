@@ -304,7 +304,9 @@ public final class RadosStore implements GatewayStore {
     public void requireSpace(String table, String place) {
         OsdMap map = osdMap.get();
         String own = GatewayPools.ofPlace(place); // Its quota also holds for the data that is handed off.
-        for (String name : List.of(GatewayPools.ofTable(table), own, availability.forWrites(own))) {
+        String target = availability.forWrites(own);
+        String index = GatewayPools.ofTable(table);
+        for (String name : target.equals(own) ? List.of(index, own) : List.of(index, own, target)) {
             PgPool pool = map.pool(map.poolId(name));
             if (pool != null && pool.has(PoolFlag.FULL)) {
                 throw new StoreException.Full("the pool '" + name + "' is full");
