@@ -9,6 +9,7 @@ import time
 from collections.abc import Callable
 
 from harness.checks import Failure, expect
+from harness.console import say
 from harness.server import Server
 
 # Inline, packed, one piece, and several pieces.
@@ -38,9 +39,13 @@ class Tally:
 
 
 class S3Load:
-    """Threads that overwrite and read their own keys. No request is repeated."""
+    """Threads that overwrite and read their own keys. No request is repeated.
 
-    def __init__(self, choose: Callable[[], Server], threads: int = 3) -> None:
+    A wrong answer ends the run, unless it is a peer's: then it is reported, and counts as a failed read.
+    """
+
+    def __init__(self, choose: Callable[[], Server], threads: int = 3, is_peer: bool = False) -> None:
+        self.is_peer = is_peer
         self.choose, self.tally, self.error, self.is_stopped = choose, Tally(), "", False
         self.versions = itertools.count()
         # The versions that each key may have. A write without an answer may still happen.
@@ -83,7 +88,12 @@ class S3Load:
         if status not in (200, 404):
             self.tally.failed_reads += 1
         elif (body if status == 200 else None) not in [None if one is None else content(one) for one in versions]:
-            self.error = f"{key} is lost or outdated"
+            problem = f"{key} is lost or outdated: status {status}, {len(body)} bytes"
+            if self.is_peer:
+                say(problem)
+                self.tally.failed_reads += 1
+            else:
+                self.error = problem
         return status in (200, 404)
 
     def take(self) -> Tally:

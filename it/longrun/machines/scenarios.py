@@ -6,10 +6,12 @@ import itertools
 import os
 import random
 import time
+from collections.abc import Callable
 
 from harness.checks import expect, until
 from harness.console import say
 from harness.network import plug_in
+from harness.paths import BIN
 from harness.processes import attempt, run, spawn
 from harness.s3 import Client
 from harness.server import ROOT, Server
@@ -26,8 +28,12 @@ PACK_BACKLOG, JOURNAL_BACKLOG, METADATA_BACKLOG = 128 << 20, 20_000, 10_000
 
 
 def fill(site: Site) -> float:
-    """Writes objects of 16 MiB until the first is refused, and returns their part of the raw space."""
-    data, names = random.randbytes(16 << 20), itertools.count()
+    """Writes objects of 16 MiB until the first is refused, and returns their part of the raw space.
+
+    Neither product compresses by default. All bytes are the same, so that the disks' images fit on a zram device.
+    """
+    data, names = b"U" * (16 << 20), itertools.count()
+    expect(site.any_server().request("PUT", "/bucket")[0] == 200, "cannot create a bucket")
 
     def write(_: int) -> int:
         count = 0
@@ -58,6 +64,24 @@ def switch_off(site: Site, load: S3Load, number: int, is_orderly: bool) -> tuple
     return Tally(*sums, stop.failed_writes + start.failed_writes, max(stop.longest, start.longest)), off
 
 
+def interrupt(site: Site, is_peer: bool) -> list[object]:
+    """Reboots each machine, cuts the power of each, and returns the cells of the comparison."""
+    load = S3Load(site.any_server, is_peer=is_peer)
+    time.sleep(20)
+    reboots = [switch_off(site, load, number, True) for number in (1, 2, 3)]
+    cuts = [switch_off(site, load, number, False) for number in (1, 2, 3)]
+    load.check_all()
+    load.stop()
+    off = [tally for _, tally in reboots + cuts]
+    reads, writes = sum(one.reads for one in off), sum(one.writes for one in off)
+    cells: list[object] = [f"{reads - sum(one.failed_reads for one in off)} of {reads}"]
+    cells.append(f"{writes - sum(one.failed_writes for one in off)} of {writes}")
+    for tallies in (reboots, cuts):
+        cells.append(max(one.longest for one, _ in tallies))
+        cells.append(sum(one.failed_reads + one.failed_writes for one, _ in tallies))
+    return cells
+
+
 def digest(directory: str) -> str:
     """Returns a checksum of the stores on a disk."""
     files = run("find", f"{directory}/osd", f"{directory}/mon", "-type", "f", "-exec", "cksum", "{}", "+")
@@ -78,7 +102,8 @@ class Scenarios:
         time.sleep(10)
         return site, load
 
-    def compare(self) -> None:
+    def side_by_side(self, rows: list[str], measure: Callable[[Site, bool], list[object]]) -> None:
+        """Prints what a function returns for three machines of each product. Its second argument is true for MinIO."""
         columns = {}
         for name in ["Spirula", *(["MinIO"] if self.minio else [])]:
             with contextlib.ExitStack() as cleanup:
@@ -91,38 +116,23 @@ class Scenarios:
                         site.add(number)
                     site.await_layout("4+2")
                     say(site.last("usable"))
-                columns[name] = self.measure(site)
+                columns[name] = measure(site, name == "MinIO")
+                say(f"{name}: {columns[name]}")
             for disk in itertools.chain(*site.disks.values()):
                 os.remove(disk.image)
-        rows = ["data that fits / raw space", "one machine off: reads", "one machine off: writes"]
-        rows += ["orderly reboot: longest request (s)", "failed", "power cut: longest request (s)", "failed"]
         show(["three machines, four disks each", *columns], zip(rows, *columns.values(), strict=True))
 
-    @staticmethod
-    def measure(site: Site) -> list[object]:
-        load = S3Load(site.any_server)
-        time.sleep(20)
-        reboots = [switch_off(site, load, number, True) for number in (1, 2, 3)]
-        cuts = [switch_off(site, load, number, False) for number in (1, 2, 3)]
-        load.check_all()
-        load.stop()
-        load.take()
-        for keys in load.allowed:
-            for key in keys:
-                site.any_server().request("DELETE", f"/bucket/{key}")
-        time.sleep(150)  # Deleted data stays for downloads.
-        off = [tally for _, tally in reboots + cuts]
-        reads, writes = sum(one.reads for one in off), sum(one.writes for one in off)
-        cells: list[object] = [f"{fill(site):.3f}", f"{reads - sum(one.failed_reads for one in off)} of {reads}"]
-        cells.append(f"{writes - sum(one.failed_writes for one in off)} of {writes}")
-        for tallies in (reboots, cuts):
-            cells.append(max(one.longest for one, _ in tallies))
-            cells.append(sum(one.failed_reads + one.failed_writes for one, _ in tallies))
-        return cells
+    def compare(self) -> None:
+        rows = ["one machine off: reads", "one machine off: writes"]
+        rows += ["orderly reboot: longest request (s)", "failed", "power cut: longest request (s)", "failed"]
+        self.side_by_side(rows, interrupt)
+
+    def space(self) -> None:
+        self.side_by_side(["data that fits / raw space"], lambda site, _: [f"{fill(site):.3f}"])
 
     def grow(self) -> None:
         site, load = self.machines(1, "2+2")
-        site.ceph("fs", "volume", "create", "files")
+        run(f"{BIN}/ceph", "-c", site.conf(), "fs", "volume", "create", "files")
         others = [image_load(site.conf()), file_load(site.conf())]
         for other in others:
             self.cleanup.callback(other.stop)
