@@ -42,17 +42,14 @@ record LayoutJob(Inventory inventory) {
         boolean isCrowded = LayoutPlan.wanted(state).orElseThrow().size() > widest;
         boolean isCalm = waits.hasLasted("disks " + shape() + " " + widest, isCrowded ? MOST_CALM : calm)
                 && state.removals().isEmpty();
-        if (isCalm
-                && !LayoutPlan.isPinned(state)
-                && inventory.runningGateways().findAny().isPresent()) {
-            Optional<LayoutChoice> better = LayoutPlan.improvement(state, stored);
-            if (better.isPresent()) {
-                return LayoutPlan.choose(state, better.get().layout());
-            }
+        Optional<LayoutChoice> better =
+                isCalm && !LayoutPlan.isPinned(state) ? LayoutPlan.improvement(state, stored) : Optional.empty();
+        if (better.isPresent() && inventory.runningGateways().findAny().isPresent()) {
+            return LayoutPlan.choose(state, better.get().layout());
         }
         Optional<Layout> next = LayoutPlan.next(state);
         if (next.isEmpty()) {
-            return isCalm ? LayoutPlan.morePgs(state) : List.of();
+            return isCalm && better.isEmpty() ? LayoutPlan.morePgs(state) : List.of();
         }
         try {
             return LayoutPlan.of(state, next.get()).next(this::isEmpty);

@@ -338,9 +338,9 @@ public record LayoutPlan(ClusterState state, Layout layout, String pool) {
         return commands;
     }
 
-    /** Returns the commands that give the data pool more PGs, if disks have been added. */
+    /** Returns the commands that give the data pool more PGs, if disks have been added and all of them work. */
     public static List<ClusterCommand> morePgs(ClusterState state) {
-        if (!isManaged(state)) {
+        if (!isManaged(state) || !HostWeights.of(state).isComplete()) {
             return List.of();
         }
         String name = S3Pools.defaultDataPool(state.map());
