@@ -5,6 +5,7 @@ import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.UpActing;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.message.osd.OsdFailure;
+import io.spirula.osd.heartbeat.HeartbeatSettings;
 import io.spirula.osd.heartbeat.MarkedDownCounter;
 import io.spirula.osd.pg.PgRegistry;
 import java.util.ArrayDeque;
@@ -32,11 +33,15 @@ final class HangingDiskReporter {
         this.pgs = pgs;
     }
 
-    /** Called every second. It repeats the report, because a monitor may be on the same disk. */
-    void tick(boolean hangs) {
+    /**
+     * Called every second. It repeats the report, because a monitor may be on the same disk.
+     *
+     * @param isSilent whether the disk has hung for so long that this OSD answers no heartbeats
+     */
+    void tick(boolean hangs, boolean isSilent) {
         boolean isDue = hangs && canOthersServe();
         isReporting = hangs && (isReporting || isDue && begin());
-        if (isReporting && isDue) {
+        if (isReporting && isDue || isSilent && wouldPassForBusy()) {
             OsdMap map = core.map();
             core.monitors.send(new OsdFailure(
                     map.epoch(),
@@ -47,6 +52,12 @@ final class HangingDiskReporter {
                     OsdFailure.FLAG_FAILED,
                     0));
         }
+    }
+
+    /** Returns whether peers could report this OSD, but would first give it the busy grace. */
+    private boolean wouldPassForBusy() {
+        HeartbeatSettings settings = core.tuning.get().heartbeat();
+        return settings.busyGrace().isPositive() && core.map().numUpOsds() > settings.minReporters();
     }
 
     private boolean begin() {

@@ -235,9 +235,14 @@ final class HeartbeatService {
         core.monitors.send(new OsdFailure(map.epoch(), map.fsid(), osd, addrs, map.epoch(), flags, failedForSeconds));
     }
 
+    void heardFrom(int osd) {
+        heartbeats.heardFrom(osd);
+    }
+
     /** Handles a heartbeat or its reply, on one of our own connections or on a peer's. */
     void handle(Connection connection, OsdPing ping) {
         int osd = (int) connection.peerId().number();
+        heardFrom(osd);
         switch (ping.op()) {
             case PING -> answer(connection, osd, ping);
             case PING_REPLY -> {

@@ -116,7 +116,8 @@ public final class OsdDaemon {
         OsdInspectionCommands inspection = new OsdInspectionCommands(core, host, heartbeats, beacons);
         commands = new OsdCommands(
                 core, host, boot, scrubScheduler, inspection, new AdminCommands(host.config(), counters, tenants));
-        new OsdDispatcher(core, host, scrubScheduler, heartbeats, commands, boot, shutdown, host.sessions)
+        var maps = new OsdMapBatcher(core.reactor, boot::phase, core.maps::handle);
+        new OsdDispatcher(core, host, scrubScheduler, heartbeats, commands, boot, shutdown, host.sessions, maps)
                 .attach(core.network);
     }
 
@@ -175,7 +176,7 @@ public final class OsdDaemon {
     private void tick(long dueNanos) {
         if (!boot.isStopping()) {
             disk.check();
-            hangs.tick(boot.isActive() && disk.hangs());
+            hangs.tick(boot.isActive() && disk.hangs(), boot.isActive() && !disk.isHealthy());
             heartbeats.report(dueNanos);
             beacons.reportUnreachablePorts();
             host.capacity.check();
@@ -247,11 +248,12 @@ public final class OsdDaemon {
 
     private final class OsdMapListener implements OsdMapReceiver.MapListener {
         @Override
-        public void advance(OsdMap map, boolean newest) {
+        public void advance(OsdMap map) {
             host.pgs.advance(map);
-            if (!newest) {
-                return;
-            }
+        }
+
+        @Override
+        public void activate(OsdMap map) {
             core.monitors.got("osdmap", map.epoch());
             core.network.requireFeatures(map.requiredFeatures());
             core.peers.mapChanged();

@@ -40,7 +40,8 @@ record OsdDispatcher(
         OsdCommands commands,
         OsdBootSequence boot,
         OsdShutdown shutdown,
-        PeerSessionResetHandler sessions) {
+        PeerSessionResetHandler sessions,
+        OsdMapBatcher maps) {
     private static final Logger LOG = LoggerFactory.getLogger(OsdDispatcher.class);
 
     /** Sets the dispatchers of the OSD's messengers. */
@@ -140,7 +141,7 @@ record OsdDispatcher(
 
     private void takeMaps(OsdMapMessage message) {
         host.metrics.maps(message, core.map().epoch());
-        core.maps.handle(message);
+        maps.add(message);
     }
 
     private void run(Connection connection, Command command) {
@@ -167,9 +168,13 @@ record OsdDispatcher(
                 if (core.peers.hasLostSession(connection.peerAddrs()) && !(message instanceof OsdMapMessage)) {
                     return;
                 }
+                peers.heardFrom((int) connection.peerId().number());
                 guarded(connection, () -> fromOsd(connection, message));
                 if (connection.isClosed()) {
                     sessions.closedByError(connection.peerAddrs());
+                }
+                if (host.pgs.needsMapSoon()) {
+                    maps.endPause();
                 }
             }
 

@@ -29,14 +29,22 @@ final class OsdMapReceiver {
 
     /** Receives each new OSD map in order, and requests missing maps from the monitors. */
     interface MapListener {
-        /** Called with each new OSD map, in order. {@code newest} is set for the last map of a batch. */
-        void advance(OsdMap map, boolean newest);
+        /** Called with each new OSD map, in order. */
+        void advance(OsdMap map);
+
+        /** Called with the last map of a batch. */
+        void activate(OsdMap map);
 
         /** Requests the maps from an epoch on from the monitors. */
         void request(int fromEpoch);
 
         /** Requests one full map from the monitors. */
         void requestWhole(int epoch);
+    }
+
+    /** The newest epoch that a message names, and the epoch of a map in it that is unusable, or 0. */
+    private record Receipt(int newest, int damagedEpoch) {
+        static final Receipt IGNORED = new Receipt(0, 0);
     }
 
     private final OsdMetaStore meta;
@@ -84,14 +92,25 @@ final class OsdMapReceiver {
         }
     }
 
-    /**
-     * Stores and applies the OSD maps in a message that follow the current one, and requests those that are still
-     * missing.
-     */
-    void handle(OsdMapMessage message) {
+    /** Stores and applies the OSD maps that follow the current one, and requests those that are still missing. */
+    void handle(List<OsdMapMessage> batch) {
+        int before = current.epoch();
+        List<Receipt> receipts = batch.stream().map(this::receive).toList();
+        if (current.epoch() != before) {
+            follower.activate(current);
+        }
+        if (receipts.stream().anyMatch(receipt -> receipt.damagedEpoch == current.epoch() + 1)) {
+            follower.requestWhole(current.epoch() + 1);
+        } else if (receipts.stream()
+                .anyMatch(receipt -> Integer.compareUnsigned(receipt.newest, current.epoch()) > 0)) {
+            follower.request(wanted());
+        }
+    }
+
+    private Receipt receive(OsdMapMessage message) {
         if (!message.fsid().equals(meta.superblock().clusterFsid())) {
             LOG.warn("ignoring maps of another cluster, {}", message.fsid());
-            return;
+            return Receipt.IGNORED;
         }
         List<OsdMap> fresh = new ArrayList<>();
         Transaction transaction = new Transaction();
@@ -99,7 +118,7 @@ final class OsdMapReceiver {
         boolean damaged = false;
         try {
             if (hasMapOfAnotherHistory(message)) {
-                return;
+                return Receipt.IGNORED;
             }
             while (true) {
                 OsdMap next = next(last, message, transaction);
@@ -119,11 +138,7 @@ final class OsdMapReceiver {
         if (!fresh.isEmpty()) {
             take(fresh, message, transaction);
         }
-        if (damaged) {
-            follower.requestWhole(current.epoch() + 1);
-        } else if (Integer.compareUnsigned(message.newest(), current.epoch()) > 0) {
-            follower.request(wanted());
-        }
+        return new Receipt(message.newest(), damaged ? current.epoch() + 1 : 0);
     }
 
     /**
@@ -160,7 +175,7 @@ final class OsdMapReceiver {
         store.submit(transaction, () -> {});
         for (OsdMap map : fresh) {
             current = map;
-            follower.advance(map, map == newest);
+            follower.advance(map);
         }
     }
 

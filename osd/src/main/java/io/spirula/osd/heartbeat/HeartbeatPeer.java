@@ -45,6 +45,15 @@ final class HeartbeatPeer {
         return client;
     }
 
+    /** Returns the IP address of the peer's machine. */
+    String machine() {
+        return client.front().host();
+    }
+
+    boolean hasAnswered() {
+        return lastBack != null || lastFront != null;
+    }
+
     boolean isAt(OsdMapEntry row) {
         return back.equals(row.heartbeatBack()) && front.equals(row.heartbeatFront());
     }

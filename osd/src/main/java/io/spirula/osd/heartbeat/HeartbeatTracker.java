@@ -6,6 +6,7 @@ import io.spirula.common.message.osd.UnreachablePort;
 import io.spirula.common.pg.stats.OsdStat;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -24,6 +25,11 @@ public final class HeartbeatTracker {
     private final TreeMap<Integer, HeartbeatPeer> peers = new TreeMap<>();
     /** The failure reports that were sent to the monitors and not withdrawn, by OSD id. */
     private final TreeMap<Integer, PeerFailureReport.Failed> reported = new TreeMap<>();
+
+    /** The OSDs from which any message has arrived since the last check. */
+    private final BitSet senders = new BitSet();
+    /** The last checks before which a message had arrived from each machine. */
+    private final Map<String, Long> heardNanos = new TreeMap<>();
 
     public HeartbeatTracker(Supplier<HeartbeatSettings> settings) {
         this.settings = settings;
@@ -61,13 +67,17 @@ public final class HeartbeatTracker {
     }
 
     /**
-     * Returns the peers' heartbeat ports that have been silent for twice the grace. By then, the monitors have marked a
-     * peer down that has failed for all OSDs.
+     * Returns the peers' heartbeat ports that have been silent for a grace since their report was due. By then, the
+     * monitors have marked a peer down that has failed for all OSDs.
      */
     public List<UnreachablePort> silentPorts(int whoami, long nowNanos) {
         List<UnreachablePort> silent = new ArrayList<>();
         long earlier = nowNanos - settings.get().grace().toNanos();
-        peers.forEach((osd, peer) -> silent.addAll(peer.silentPorts(whoami, osd, earlier)));
+        peers.forEach((osd, peer) -> {
+            if (!mayBeBusy(peer, earlier)) {
+                silent.addAll(peer.silentPorts(whoami, osd, earlier));
+            }
+        });
         return silent;
     }
 
@@ -96,13 +106,43 @@ public final class HeartbeatTracker {
         peers.values().forEach(peer -> peer.excuse(sinceNanos, nowNanos));
     }
 
+    /** Notes that any message has arrived from an OSD, so that its machine is running. */
+    public void heardFrom(int osd) {
+        if (peers.containsKey(osd)) {
+            senders.set(osd);
+        }
+    }
+
+    /**
+     * Returns whether an overdue peer may only be starting or overloaded. Marking it down would make its PGs peer
+     * twice, and so overload it further.
+     */
+    private boolean mayBeBusy(HeartbeatPeer peer, long nowNanos) {
+        return nowNanos - peer.silentSince(nowNanos)
+                        < settings.get().busyGrace().toNanos()
+                && (!peer.hasAnswered() || heardNanos.containsKey(peer.machine()));
+    }
+
+    private void updateRunningMachines(long nowNanos) {
+        senders.stream()
+                .mapToObj(peers::get)
+                .filter(Objects::nonNull)
+                .forEach(peer -> heardNanos.put(peer.machine(), nowNanos));
+        senders.clear();
+        // A machine that has fallen silent is forgotten before its heartbeats are overdue.
+        long recentNanos =
+                settings.get().grace().minus(settings.get().interval()).toNanos();
+        heardNanos.values().removeIf(then -> nowNanos - then >= recentNanos);
+    }
+
     /** Checks the heartbeat deadlines, and returns the new failure reports and withdrawals for the monitors. */
     public List<PeerFailureReport> check(long nowNanos) {
+        updateRunningMachines(nowNanos);
         List<PeerFailureReport> notices = new ArrayList<>();
         peers.forEach((osd, peer) -> {
             PeerFailureReport.Failed said = reported.get(osd);
             if (peer.isUnhealthy(nowNanos)) {
-                if (said == null) {
+                if (said == null && !mayBeBusy(peer, nowNanos)) {
                     PeerFailureReport.Failed failed =
                             new PeerFailureReport.Failed(osd, peer.client(), peer.silentSince(nowNanos));
                     reported.put(osd, failed);

@@ -80,6 +80,11 @@ final class MapWaitQueue {
         }
     }
 
+    /** Returns whether the messages of daemons take more than half of their limit. */
+    boolean isCrowded() {
+        return daemonBytes > 0 && daemonBytes > host.waitingBytesMax() / 2;
+    }
+
     private void dropLargestOwner(boolean daemon) {
         Map<Object, Long> shares = new LinkedHashMap<>();
         for (Waiter w : waiters) {

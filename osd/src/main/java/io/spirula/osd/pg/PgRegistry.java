@@ -212,6 +212,11 @@ public final class PgRegistry {
         }
     }
 
+    /** Returns whether so many messages wait for a newer OSD map that their senders may soon be disconnected. */
+    public boolean needsMapSoon() {
+        return waitingForMap.isCrowded();
+    }
+
     /** Activates the newest OSD map in all PGs, after the last map of a batch. */
     public void activateMap() {
         List.copyOf(pgs.values()).forEach(PlacementGroup::activateMap);

@@ -30,6 +30,7 @@ class OsdMapReceiverTest {
     private static final Uuid FSID = Uuid.random(new Random(1));
 
     private final List<String> asked = new ArrayList<>();
+    private final List<Integer> activated = new ArrayList<>();
     private final OsdMap first =
             InitialOsdMap.of(FSID, Instant.EPOCH, 3).toBuilder().epoch(1).build();
     private final MemoryStore store = new MemoryStore(new MemoryStore.CommittedContents(), Runnable::run);
@@ -43,7 +44,12 @@ class OsdMapReceiverTest {
         feed = new OsdMapReceiver(
                 OsdMetaStore.open(store), store, OsdMap.empty(FSID), () -> kept, new OsdMapReceiver.MapListener() {
                     @Override
-                    public void advance(OsdMap map, boolean newest) {}
+                    public void advance(OsdMap map) {}
+
+                    @Override
+                    public void activate(OsdMap map) {
+                        activated.add(map.epoch());
+                    }
 
                     @Override
                     public void request(int fromEpoch) {
@@ -55,7 +61,22 @@ class OsdMapReceiverTest {
                         asked.add("whole " + epoch);
                     }
                 });
-        feed.handle(new OsdMapMessage(FSID, Map.of(), Map.of(1, first.encoded()), 1, 1, Map.of()));
+        handle(new OsdMapMessage(FSID, Map.of(), Map.of(1, first.encoded()), 1, 1, Map.of()));
+    }
+
+    private void handle(OsdMapMessage... batch) {
+        feed.handle(List.of(batch));
+    }
+
+    @Test
+    void onlyTheLastMapOfABatchIsActivated() {
+        OsdMapIncremental second = OsdMapIncremental.after(first).build().sealed(first);
+        OsdMap two = first.apply(second);
+        OsdMapIncremental third = OsdMapIncremental.after(two).build().sealed(two);
+        handle(increments(Map.of(2, second.encoded())), increments(Map.of(3, third.encoded())));
+        handle(increments(Map.of(3, third.encoded())));
+        assertThat(activated).containsExactly(1, 3);
+        assertThat(asked).isEmpty();
     }
 
     private static OsdMapMessage increments(Map<Integer, Bytes> increments) {
@@ -67,7 +88,7 @@ class OsdMapReceiverTest {
         OsdMapIncremental second = OsdMapIncremental.after(first).build().sealed(first);
         OsdMap two = first.apply(second);
         OsdMapIncremental third = OsdMapIncremental.after(two).build().sealed(two);
-        feed.handle(increments(Map.of(2, second.encoded(), 3, third.encoded())));
+        handle(increments(Map.of(2, second.encoded(), 3, third.encoded())));
         assertThat(feed.current().epoch()).isEqualTo(3);
         assertThat(asked).isEmpty();
     }
@@ -77,11 +98,11 @@ class OsdMapReceiverTest {
         OsdMapIncremental second = OsdMapIncremental.after(first).build().sealed(first);
         OsdMap two = first.apply(second);
         OsdMapIncremental third = OsdMapIncremental.after(two).fullCrc(77).build();
-        feed.handle(increments(Map.of(2, second.encoded(), 3, third.encoded())));
+        handle(increments(Map.of(2, second.encoded(), 3, third.encoded())));
         assertThat(feed.current().epoch()).isEqualTo(2);
         assertThat(asked).containsExactly("whole 3");
         OsdMap three = two.apply(third);
-        feed.handle(new OsdMapMessage(FSID, Map.of(), Map.of(3, three.encoded()), 1, 3, Map.of()));
+        handle(new OsdMapMessage(FSID, Map.of(), Map.of(3, three.encoded()), 1, 3, Map.of()));
         assertThat(feed.current().epoch()).isEqualTo(3);
         assertThat(feed.current().crc()).isEqualTo(three.crc());
     }
@@ -91,7 +112,7 @@ class OsdMapReceiverTest {
         while (last.epoch() < to) {
             OsdMapIncremental next = OsdMapIncremental.after(last).build().sealed(last);
             last = last.apply(next);
-            feed.handle(new OsdMapMessage(
+            handle(new OsdMapMessage(
                     FSID, Map.of(last.epoch(), next.encoded()), Map.of(), oldest, last.epoch(), Map.of()));
         }
         return last;
@@ -153,10 +174,10 @@ class OsdMapReceiverTest {
     void mapsThatTheMonitorsStillHaveAreNotLeftOut() {
         OsdMap nine =
                 InitialOsdMap.of(FSID, Instant.EPOCH, 3).toBuilder().epoch(9).build();
-        feed.handle(new OsdMapMessage(FSID, Map.of(), Map.of(9, nine.encoded()), 2, 9, Map.of()));
+        handle(new OsdMapMessage(FSID, Map.of(), Map.of(9, nine.encoded()), 2, 9, Map.of()));
         assertThat(feed.current().epoch()).isEqualTo(1);
         assertThat(asked).containsExactly("from 2");
-        feed.handle(new OsdMapMessage(FSID, Map.of(), Map.of(9, nine.encoded()), 3, 9, Map.of()));
+        handle(new OsdMapMessage(FSID, Map.of(), Map.of(9, nine.encoded()), 3, 9, Map.of()));
         assertThat(feed.current().epoch()).isEqualTo(9);
     }
 

@@ -2,6 +2,8 @@ package io.spirula.osd.heartbeat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.common.config.Config;
+import io.spirula.common.deployment.ServerDefaults;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.pg.stats.OsdStat;
 import java.time.Instant;
@@ -158,5 +160,33 @@ class HeartbeatTrackerTest {
         assertThat(back.average().get(2)).isZero(); // a quarter of an hour is not over yet
         assertThat(times.front().maximum().get(1)).isEqualTo(1000);
         assertThat(heartbeats.pingTimes()).doesNotContainKey(2);
+    }
+
+    /** Returns the second in which osd.1 is reported by a server's OSD, if it answers and speaks up to some seconds. */
+    private int secondOfReport(int answersUntil, int speaksUntil) {
+        Config config = Config.defaults().with(ServerDefaults.VALUES);
+        HeartbeatTracker tracker = new HeartbeatTracker(() -> HeartbeatSettings.of(config));
+        tracker.watch(new TreeSet<>(List.of(1)), map);
+        int second = 0;
+        for (; tracker.check(second * SECOND + 1).isEmpty(); second++) {
+            tracker.sent(second * SECOND);
+            if (second <= answersUntil) {
+                for (HeartbeatNetwork side : HeartbeatNetwork.values()) {
+                    tracker.answered(1, side, second * SECOND, second * SECOND, WALL);
+                }
+            }
+            if (second <= speaksUntil) {
+                tracker.heardFrom(1);
+            }
+        }
+        return second;
+    }
+
+    @Test
+    void onlyAPeerThatIsStartingOrStillSpeaksGetsTheBusyGrace() {
+        assertThat(secondOfReport(30, 30)).as("a power cut").isEqualTo(36);
+        assertThat(secondOfReport(30, 99)).as("overload").isEqualTo(50);
+        assertThat(secondOfReport(30, 38)).as("a power cut during overload").isEqualTo(43);
+        assertThat(secondOfReport(-1, -1)).as("a start").isEqualTo(20);
     }
 }

@@ -17,8 +17,8 @@ class InboundReachabilityTest {
     private static final long SECOND = 1_000_000_000L;
     private static final List<EntityAddr> PORT = List.of(EntityAddr.msgr2("10.0.0.1", 6800, 0));
 
-    private final InboundReachability inbound = new InboundReachability(
-            () -> new HeartbeatSettings(Duration.ofSeconds(6), Duration.ofSeconds(20), 10, 2, "host", 0.33, true));
+    private final InboundReachability inbound = new InboundReachability(() -> new HeartbeatSettings(
+            Duration.ofSeconds(6), Duration.ofSeconds(20), Duration.ZERO, 10, 2, "host", 0.33, true));
 
     /**
      * Asks one witness for each letter. It reaches the OSD (y), fails (n), fails and is unreachable itself (u), is

@@ -223,6 +223,8 @@ public final class OsdConf {
     public static final Setting<Duration> OSD_OP_THREAD_SUICIDE_TIMEOUT = ALL.seconds(
                     "osd_op_thread_suicide_timeout", INT, 150)
             .about("seconds after which a hanging disk stops an OSD, or a hanging reactor any daemon; 0 for never");
+    public static final Setting<Duration> OSD_HEARTBEAT_BUSY_GRACE = ALL.seconds("osd_heartbeat_busy_grace", INT, 0)
+            .about("a longer osd_heartbeat_grace for an OSD that has yet to answer, or whose machine is not silent");
     public static final Setting<Duration> OSD_DISK_HANG_TIMEOUT = ALL.seconds("osd_disk_hang_timeout", INT, 0)
             .about("seconds without a completed write after which a waiting OSD asks to be marked down; 0 for never");
     public static final Setting<Duration> OSD_OP_THREAD_TIMEOUT = ALL.seconds("osd_op_thread_timeout", INT, 15)

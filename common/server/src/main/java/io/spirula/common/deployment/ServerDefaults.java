@@ -9,6 +9,7 @@ public final class ServerDefaults {
             // Clients go on within ten seconds of a machine's silence, even if it has had the leading monitor.
             Map.entry("osd_heartbeat_interval", "1"),
             Map.entry("osd_heartbeat_grace", "5"),
+            Map.entry("osd_heartbeat_busy_grace", "20"),
             Map.entry("osd_boot_stagger", "5"),
             Map.entry("osd_disk_hang_timeout", "3"),
             Map.entry("mon_lease", "2"),

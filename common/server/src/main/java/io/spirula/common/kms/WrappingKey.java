@@ -43,7 +43,7 @@ public final class WrappingKey {
     private static final Pattern VERSION = Pattern.compile("vault:v(\\d{1,9}):[^:]*$");
 
     /** Longer than a request's wait for Vault, because a start fails with this call, and a starting machine is busy. */
-    private static final Duration VAULT_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration VAULT_TIMEOUT = Duration.ofSeconds(45);
 
     private static final Logger LOG = LoggerFactory.getLogger(WrappingKey.class);
 

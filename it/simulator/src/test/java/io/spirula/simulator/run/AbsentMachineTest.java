@@ -138,6 +138,21 @@ class AbsentMachineTest {
     }
 
     @Test
+    void aDiskThatHangsTooOftenToStepAsideGetsNoBusyGrace() {
+        prepare();
+        SimDiskTiming disk = cluster.osds().get(5).disk();
+        for (int hang = 1; hang <= 3; hang++) {
+            disk.hang();
+            command(hang == 2 ? "osd unset" : "osd set", "key", "noscrub"); // All OSDs store the new map.
+            assertThat(simulation.runUntil(() -> cluster.osdMap().isDown(5), Duration.ofSeconds(20)))
+                    .isTrue();
+            disk.answerAgain();
+            assertThat(simulation.runUntil(() -> cluster.osdMap().isUp(5) && cluster.isClean(), PATIENCE))
+                    .isTrue();
+        }
+    }
+
+    @Test
     void ofDisksThatStallTogetherOnlyThoseStepAsideThatCanBeSpared() {
         SimGateway gateway = prepare();
         cluster.osds().forEach(osd -> osd.disk().hang());
