@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 public final class FreePorts {
     private static final int FIRST = 14_000;
     private static final int LAST = 30_000;
-    private static final int PORTS_OF_A_FORK = 2_000;
+    private static final int PORTS_OF_A_FORK = 3_200;
     private static final AtomicInteger NEXT_OFFSET = new AtomicInteger(firstOffset());
 
     private FreePorts() {}
