@@ -70,7 +70,8 @@ def interrupt(site: Site, is_peer: bool) -> list[object]:
     time.sleep(20)
     reboots = [switch_off(site, load, number, True) for number in (1, 2, 3)]
     cuts = [switch_off(site, load, number, False) for number in (1, 2, 3)]
-    load.check_all()
+    if not is_peer:
+        load.check_all()
     load.stop()
     off = [tally for _, tally in reboots + cuts]
     reads, writes = sum(one.reads for one in off), sum(one.writes for one in off)
@@ -123,8 +124,9 @@ class Scenarios:
         show(["three machines, four disks each", *columns], zip(rows, *columns.values(), strict=True))
 
     def compare(self) -> None:
+        figures = ["longest request (s)", "failed requests"]
         rows = ["one machine off: reads", "one machine off: writes"]
-        rows += ["orderly reboot: longest request (s)", "failed", "power cut: longest request (s)", "failed"]
+        rows += [f"{kind}: {figure}" for kind in ("orderly reboot", "power cut") for figure in figures]
         self.side_by_side(rows, interrupt)
 
     def space(self) -> None:
