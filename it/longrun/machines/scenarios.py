@@ -73,6 +73,7 @@ def interrupt(site: Site, is_peer: bool) -> list[object]:
     if not is_peer:
         load.check_all()
     load.stop()
+    load.take()
     off = [tally for _, tally in reboots + cuts]
     reads, writes = sum(one.reads for one in off), sum(one.writes for one in off)
     cells: list[object] = [f"{reads - sum(one.failed_reads for one in off)} of {reads}"]
